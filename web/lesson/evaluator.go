@@ -150,7 +150,8 @@ func (ev *Evaluator) factHolds() bool {
 	earlierGroupHolds, groupHolds := false, true
 	for i := range ev.fact.clauses {
 		if ev.fact.clauses[i].followsOr {
-			earlierGroupHolds, groupHolds = earlierGroupHolds || groupHolds, true
+			earlierGroupHolds = earlierGroupHolds || groupHolds
+			groupHolds = true
 		}
 		end, _ := ev.durationEnd(i)
 		groupHolds = groupHolds && ev.trueSince[i] != notTrue && ev.now >= end
@@ -248,6 +249,7 @@ func (ev *Evaluator) clauseHolds(i int) bool {
 		happened := harmless(view.Cursor{Events: ev.nextEvent}) > harmless(ev.stepStart)
 		return happened != c.negated
 	}
+
 	st := ev.run.State(ev.nextEvent)
 	switch c.verb {
 	case &verbAllWorks:
@@ -272,6 +274,7 @@ func (ev *Evaluator) holdsForSubject(i int, st *trace.State) bool {
 		}
 		return isTrue
 	}
+
 	firstID, total := consensus.Client(1), len(st.Clients)
 	if !c.subject.isClient {
 		firstID, total = 1, len(st.Nodes)
@@ -285,6 +288,7 @@ func (ev *Evaluator) holdsForSubject(i int, st *trace.State) bool {
 			}
 		}
 	}
+
 	switch {
 	case c.subject.isNone:
 		return matchCount == 0
@@ -303,10 +307,13 @@ func (ev *Evaluator) holdsForID(i int, st *trace.State, id consensus.NodeID) boo
 	if client := st.Client(id); client != nil {
 		return client.HasRequest // "waits" is the only verb about the state of a client
 	}
+
 	n := st.Node(id)
 	if n == nil {
 		return false
 	}
+
+	// An algorithm with registers keeps its values there, and not in the log that the cases below search.
 	for keyNumber := range ev.run.RegisterCount(ev.nextEvent) {
 		if c.verb.name == "has" || c.verb.name == "committed" {
 			r := ev.run.Register(ev.nextEvent, id, keyNumber)
@@ -315,6 +322,7 @@ func (ev *Evaluator) holdsForID(i int, st *trace.State, id consensus.NodeID) boo
 			}
 		}
 	}
+
 	switch c.verb.name {
 	case "votes":
 		return n.Tally.Len() == c.voteCount
@@ -324,6 +332,7 @@ func (ev *Evaluator) holdsForID(i int, st *trace.State, id consensus.NodeID) boo
 		index := ev.lastIndexOf(n, c.object)
 		return index > 0 && (index <= n.Commit || n.At(index).Chosen)
 	}
+
 	switch c.object {
 	case "up":
 		return n.Up

@@ -237,6 +237,7 @@ func (c *clause) parseObject(words []string) (err error) {
 		}
 		words = words[:n-2]
 	}
+
 	if len(words) == 2 && c.verb.name == "has" && (words[1] == "votes" || words[1] == "promises") {
 		if c.voteCount, err = strconv.Atoi(words[0]); err != nil {
 			return errors.New("write a number before \"" + words[1] + "\"")
@@ -244,8 +245,10 @@ func (c *clause) parseObject(words []string) (err error) {
 		c.verb, words = &verbVotes, nil
 	}
 	if len(words) > 0 && c.verb.objectHint != "" {
-		c.object, words = strings.TrimPrefix(words[0], `"`), words[1:]
+		c.object = strings.TrimPrefix(words[0], `"`)
+		words = words[1:]
 	}
+
 	switch {
 	case len(words) > 0:
 		return errors.New("\"" + strings.TrimPrefix(words[0], `"`) + "\" is one word too many after \"" + c.verb.name + "\"")
@@ -264,6 +267,7 @@ func (s *subject) parse(words []string) ([]string, error) {
 		s.isClient = s.id.IsClient()
 		return words[1:], nil
 	}
+
 	n, err := strconv.Atoi(words[0])
 	switch {
 	case words[0] == "a":
@@ -278,6 +282,7 @@ func (s *subject) parse(words []string) ([]string, error) {
 			"n2, c1, a node, 3 nodes, all nodes, no node, a client, not " + strings.TrimPrefix(words[0], `"`))
 	}
 	s.minCount = n
+
 	if len(words) > 1 {
 		switch words[1] {
 		case "node", "nodes":

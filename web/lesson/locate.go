@@ -29,6 +29,7 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 		if i == 0 {
 			begin = view.Cursor{}
 		}
+
 		var found bool
 		if step.When != nil {
 			if place.Start, place.nodeBeforeAnswer, found = findFact(run, step.When, begin, end); !found {
@@ -38,6 +39,7 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 		if i == 0 {
 			place.PreviousEnd = place.Start // the page opens the run at the first step
 		}
+
 		place.End = place.Start
 		switch step.Kind {
 		case Predict:
@@ -46,10 +48,12 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 			}
 			place.findTrueAnswers(step, run)
 		case Decide:
-			if found = place.findRequest(run, end); !found {
+			found = place.findRequest(run, end)
+			if !found {
 				return places, "decide"
 			}
 		}
+
 		places = append(places, place)
 		previousEnd = place.End
 	}
@@ -94,8 +98,10 @@ func (p *Place) findRequest(run *view.Run, end consensus.Time) bool {
 	if !ok || request.AnsweredAt > end {
 		return false
 	}
+
 	p.Request = request
-	p.Start, p.End = max(p.PreviousEnd, request.JustBeforeArrival()), request.AnsweredAt
+	p.Start = max(p.PreviousEnd, request.JustBeforeArrival())
+	p.End = request.AnsweredAt
 	p.nodeBeforeAnswer, p.nodeAfterAnswer = request.Node, request.Node
 	return true
 }

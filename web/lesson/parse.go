@@ -82,6 +82,7 @@ func (p *parser) readLine(line string) {
 	word, rest, _ := strings.Cut(line, " ")
 	rest = strings.TrimSpace(rest)
 	l := p.lesson
+
 	switch word {
 	case "lesson", "challenge":
 		p.readHeading(word, rest)
@@ -171,7 +172,8 @@ func (p *parser) readStepLine(step *Step, word, rest string) {
 		nodes, words := p.readNodes(rest)
 		step.Pointer = view.Pointer{Nodes: nodes}
 		if len(words) == 2 && words[0] == "entry" {
-			step.Pointer.Entry, words = consensus.Index(p.readNumber(words[1])), nil
+			step.Pointer.Entry = consensus.Index(p.readNumber(words[1]))
+			words = nil
 		}
 		if nodes.Len() == 0 || len(words) > 0 {
 			p.reportDiagnostic("expected nodes, and optionally an entry of their logs: \"point n1 n2 entry 2\"")

@@ -58,6 +58,7 @@ func (v *Values) lookup(name string) (string, bool) {
 	eventCount := v.Run.CountEventsUntil(v.Now)
 	st := v.Run.State(eventCount)
 	term, leader := v.Run.Leader(st)
+
 	switch name {
 	case "node":
 		return v.Node.String(), v.Node != consensus.None
@@ -82,6 +83,7 @@ func (v *Values) lookup(name string) (string, bool) {
 	case "best":
 		return strconv.Itoa(v.BestActionCount), v.BestActionCount > 0
 	}
+
 	if id, ok := strings.CutPrefix(name, "since "); ok {
 		at, known := v.StepStarts[id]
 		return formatRoundedSpan(v.Now - at), known

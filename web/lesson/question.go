@@ -74,21 +74,27 @@ func (r *Request) Question(run *view.Run, personName string, revealed bool) Ques
 	if sendIndex < 0 || run.MessageInfo(run.Event(sendIndex).MessageKind()) == nil {
 		return Question{}
 	}
+
 	e := run.Event(sendIndex)
 	messageName, _, _ := strings.Cut(strings.ToLower(run.MessageInfo(e.MessageKind()).Name), " ")
-	introduction, nodeHeading := run.Lang.Get("decide.you", "node", r.Node.String()), run.Lang.Get("decide.mine")
+	introduction := run.Lang.Get("decide.you", "node", r.Node.String())
+	nodeHeading := run.Lang.Get("decide.mine")
 	if personName != "" {
-		introduction, nodeHeading = run.Lang.Get("play.asked", "who", personName), r.Node.String()
+		introduction = run.Lang.Get("play.asked", "who", personName)
+		nodeHeading = r.Node.String()
 	}
 	questionText := run.Lang.Or("decide."+run.Protocol.Name+"."+messageName, run.Lang.Get("decide.any"),
 		"peer", r.Peer.String(), "message", wording.MessageName(run, e.MessageKind()), "term", run.TermText(e.Term))
 	q := Question{Text: run.Lang.Join(introduction, questionText), Options: YesOrNo(run.Lang, "")}
+
 	header := [3]string{run.Lang.Get("decide.node"), nodeHeading, r.Peer.String()}
 	st := run.State(run.CountEventsUntil(r.JustBeforeArrival()))
 	request := inspect.Request{Run: run, Send: e, Receiver: st.Node(r.Node), Sender: st.Node(r.Peer)}
 	q.Table = append([][3]string{header}, request.Comparison()...)
+
 	if revealed {
-		q.Options, q.RightKey = YesOrNo(run.Lang, r.Explanation(run)), r.RightKey()
+		q.Options = YesOrNo(run.Lang, r.Explanation(run))
+		q.RightKey = r.RightKey()
 	}
 	return q
 }

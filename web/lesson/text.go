@@ -75,6 +75,7 @@ func (p *parser) readTexts(file, text string) (header Text) {
 		p.reportGap("the file is missing")
 		return header
 	}
+
 	sections := map[string]*Section{}
 	var section *Section
 	for line := range strings.Lines(text) {
@@ -95,6 +96,7 @@ func (p *parser) readTexts(file, text string) (header Text) {
 			p.readSectionLine(section, line)
 		}
 	}
+
 	p.checkHeader(&header)
 	p.assignSections(sections)
 	return header

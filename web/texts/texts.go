@@ -174,7 +174,8 @@ func appendPart(b []byte, s string) []byte {
 	before, _ := utf8.DecodeLastRune(bytes.TrimSuffix(b, space))
 	after, _ := utf8.DecodeRuneInString(strings.TrimPrefix(s, " "))
 	if isWide(before) && isWide(after) || isWidePunctuation(before) || isWidePunctuation(after) {
-		b, s = bytes.TrimSuffix(b, space), strings.TrimPrefix(s, " ")
+		b = bytes.TrimSuffix(b, space)
+		s = strings.TrimPrefix(s, " ")
 	}
 	return append(b, s...)
 }

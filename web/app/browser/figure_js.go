@@ -24,7 +24,9 @@ type embeddedContent interface {
 // listenArticle carries out the commands that the article sends.
 func (b *browser) listenArticle(bridge js.Value) {
 	bridge.Call("listen", callback.Func(func(args []js.Value) {
-		if name, value := args[0].String(), args[1].String(); name == "theme" {
+		name := args[0].String()
+		value := args[1].String()
+		if name == "theme" {
 			b.page.SetTheme(value)
 		} else {
 			b.embedded.Command(name, value)

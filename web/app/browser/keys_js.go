@@ -46,6 +46,7 @@ func (b *browser) onKeyDown(event js.Value) {
 	if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() {
 		return
 	}
+
 	target := b.keyTarget(event)
 	if b.targetUsesKey(target, key) {
 		return
@@ -56,6 +57,7 @@ func (b *browser) onKeyDown(event js.Value) {
 	if key == "Escape" && b.document.Call("querySelector", "#site-menu:popover-open").Truthy() {
 		return // the browser closes the menu, unless the default is prevented
 	}
+
 	if key == "Tab" {
 		b.usesPointer = false
 	}
@@ -64,6 +66,7 @@ func (b *browser) onKeyDown(event js.Value) {
 		event.Call("preventDefault")
 		return
 	}
+
 	if b.focusAdjacentMove(target, key) || b.page.PressKey(page.Key{Name: key, Shift: event.Get("shiftKey").Bool()}) {
 		event.Call("preventDefault")
 		b.handledKey = key
@@ -140,17 +143,20 @@ func (b *browser) keepFocus() (restore func()) {
 	}
 	b.hasHadFocus = true
 	group := focused.Call("closest", "[role=toolbar], [role=dialog], .moves, .stepper, .card, .panel, .time, #app")
+
 	hasFocus := func() bool {
 		e := b.document.Call("querySelector", ":focus:not(:disabled)")
 		return e.Truthy() && e.Call("getClientRects").Length() > 0
 	}
+
 	return func() {
 		for _, scope := range [...]js.Value{group, b.document.Call("getElementById", "app")} {
 			for _, selector := range [...]string{"#student", ".main", "[data-move], [data-timer]", "button"} {
 				if hasFocus() {
 					return
 				}
-				for i, all := 0, scope.Call("querySelectorAll", selector); i < all.Length() && !hasFocus(); i++ {
+				all := scope.Call("querySelectorAll", selector)
+				for i := 0; i < all.Length() && !hasFocus(); i++ {
 					all.Index(i).Call("focus", map[string]any{"preventScroll": true})
 				}
 			}

@@ -91,6 +91,7 @@ type subject struct {
 func (b *browser) measureSubject(ring js.Value) subject {
 	menu, side := &b.page.Popover, b.page.Side()
 	s := subject{pick: side.Selected, ring: boxOf(ring)}
+
 	var nodes [2]consensus.NodeID
 	switch menu.Kind {
 	case workspace.PopoverNode, workspace.PopoverOperations, workspace.PopoverVoters, workspace.PopoverClient, workspace.PopoverService:
@@ -111,9 +112,11 @@ func (b *browser) measureSubject(ring js.Value) subject {
 			return s
 		}
 	}
+
 	if last := b.popoverSubject; last.box != (box{}) && last.pick == s.pick && last.ring == s.ring {
 		return last
 	}
+
 	if menu.X > 0 {
 		s.box = box{menu.X - pressReachX, menu.Y - pressReachY, menu.X + pressReachX, menu.Y + pressReachY}
 	}
@@ -126,6 +129,7 @@ func (b *browser) measureSubject(ring js.Value) subject {
 			}
 		}
 	}
+
 	return s
 }
 
@@ -134,8 +138,11 @@ func (b *browser) measureSubject(ring js.Value) subject {
 func (b *browser) positionPopover(popover js.Value) {
 	b.popoverSubject = b.measureSubject(b.document.Call("getElementById", [...]string{"ring", "ring-beside"}[b.page.Player.FocusedIndex]))
 	s, style := b.popoverSubject, popover.Get("style")
+
 	windowW, windowH := js.Global().Get("innerWidth").Float(), js.Global().Get("innerHeight").Float()
-	width, height := popover.Get("offsetWidth").Float()+2*popoverMargin, popover.Get("offsetHeight").Float()+2*popoverMargin
+	width := popover.Get("offsetWidth").Float() + 2*popoverMargin
+	height := popover.Get("offsetHeight").Float() + 2*popoverMargin
+
 	left, top := s.ring.left, s.ring.top
 	var sheetBottom, sheetHeight string
 	if s.box != (box{}) {
@@ -145,7 +152,9 @@ func (b *browser) positionPopover(popover js.Value) {
 		} else if b.page.Popover.ShowsMore { // it unfolds downward, so that More stays under the pointer
 			top = boxOf(popover).top - popoverMargin
 		}
-		fitsLeft, fitsRight := s.left >= width, s.right+width <= windowW
+
+		fitsLeft := s.left >= width
+		fitsRight := s.right+width <= windowW
 		switch isInLeftHalf := s.left+s.right < s.ring.left+s.ring.right; {
 		case fitsLeft && (isInLeftHalf || !fitsRight): // the outer side leaves the middle of the ring visible
 			left = s.left - width
@@ -154,19 +163,23 @@ func (b *browser) positionPopover(popover js.Value) {
 		case !fitsRight:
 			top = s.bottom
 		}
+
 		room, bottom := windowH-s.bottom, 0.0
 		if s.isOnRing && windowH-s.ring.bottom >= sheetHeightMin {
 			room = windowH - s.ring.bottom
 		} else if s.top > room {
 			room, bottom = s.top, windowH-s.top
 		}
-		sheetBottom, sheetHeight = px(bottom+popoverMargin), px(room-popoverMargin)
+		sheetBottom = px(bottom + popoverMargin)
+		sheetHeight = px(room - popoverMargin)
 	} else if button := b.document.Call("querySelector", ".page [aria-haspopup][aria-expanded=true]"); button.Truthy() {
 		at := boxOf(button)
-		if left, top = at.left-popoverMargin, at.bottom; top > windowH/2 {
+		left, top = at.left-popoverMargin, at.bottom
+		if top > windowH/2 {
 			top = at.top - height
 		}
 	}
+
 	style.Set("left", px(max(0, min(left, windowW-width))+popoverMargin))
 	style.Set("top", px(max(0, min(top, windowH-height))+popoverMargin))
 	style.Call("setProperty", "--sheet-bottom", sheetBottom)
@@ -199,19 +212,23 @@ func (b *browser) updateDialog() {
 	case screen.Card.Open:
 		qrElementID, qrText = "card-qr", screen.Card.RoomURL
 	}
+
 	if dialogID != b.openDialogID {
 		b.switchDialog(dialogID)
 	}
+
 	if asksKey := screen.Room.AsksKey; asksKey != b.renderedAsksKey {
 		if b.renderedAsksKey = asksKey; asksKey {
 			b.document.Call("getElementById", "room-key").Call("focus")
 		}
 	}
+
 	if line := screen.ScriptEditor.ProblemLine; line != b.problemLine {
 		if b.problemLine = line; line > 0 && dialogID == "script" {
 			b.document.Call("getElementById", "script-line").Call("scrollIntoView", map[string]any{"block": "center"})
 		}
 	}
+
 	if qrText != b.drawnQRText {
 		b.drawQRCode(qrElementID, qrText)
 	}

@@ -114,7 +114,9 @@ func scrollPanelTo(line js.Value) {
 	if panel.Get("scrollHeight").Int() <= panel.Get("clientHeight").Int() {
 		panel = panel.Get("parentElement") // in a lesson and on a phone, the parent scrolls
 	}
-	lineBox, panelBox := line.Call("getBoundingClientRect"), panel.Call("getBoundingClientRect")
+
+	lineBox := line.Call("getBoundingClientRect")
+	panelBox := panel.Call("getBoundingClientRect")
 	edgeOffset := func(edge string) float64 { return lineBox.Get(edge).Float() - panelBox.Get(edge).Float() }
 	if edgeOffset("top") < 0 || edgeOffset("bottom") > 0 {
 		panel.Call("scrollBy", 0, edgeOffset("top"))

@@ -130,11 +130,13 @@ func (b *browser) paint(withStrips bool) bool {
 	if phase := p.Player.Phase(); lacksRun || phase == player.Opening || phase == player.Waiting {
 		return false
 	}
+
 	createdPainter := b.createNextPainter()
 	milestones := panels.Milestones(p.Workspace)
 	for i, side := range p.Player.Sides {
 		s, title := p.Scene(side), p.Player.SideTitle(side)
 		sidePainter := &b.painters.sides[i]
+
 		if ring := sidePainter.ring; ring != nil {
 			ring.ForProjector = p.Traits().IsOnProjector
 			ring.Seats = components.SeatStatuses(p)
@@ -143,10 +145,12 @@ func (b *browser) paint(withStrips bool) bool {
 			}
 			ring.Paint(s)
 		}
+
 		if logs := sidePainter.logs; withStrips && logs != nil && p.IsPanelVisible(workspace.TabLogs) {
 			logs.Title = title
 			logs.Paint(s)
 		}
+
 		if timeline := sidePainter.timeline; timeline != nil && p.IsPanelVisible(workspace.TabTimeline) {
 			isLastSide := i == len(p.Player.Sides)-1
 			timeline.Title = title
@@ -157,6 +161,7 @@ func (b *browser) paint(withStrips bool) bool {
 			}
 		}
 	}
+
 	if withStrips {
 		b.paintScrubber()
 		if story := b.painters.story; story != nil && b.showsStory() {

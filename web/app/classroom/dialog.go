@@ -271,7 +271,8 @@ func (d *Dialog) CopyAddress(address string) {
 		w.Player.Announcement = texts.Get("share.copied")
 		if !ok {
 			w.Player.Announcement = texts.Get("share.not-copied")
-			d.CopiedAddress, d.ShowsOwnerLink = "", strings.Contains(address, ownerKeySeparator)
+			d.CopiedAddress = ""
+			d.ShowsOwnerLink = strings.Contains(address, ownerKeySeparator)
 			if !d.ShowsOwnerLink { // that link has its own explanation
 				d.Problem = w.Player.Announcement
 			}

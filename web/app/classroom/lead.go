@@ -31,9 +31,11 @@ func expectStep(at consensus.Time) frame.Conduct {
 // leadLesson asks or shows the next step if the run has reached it, and tells the relay where to stop next.
 func (mode *roomMode) leadLesson() {
 	progress, room := &mode.lesson, mode.room
-	now, wait := room.Side().Head.Time, room.Questions.LessonWait
+	now := room.Side().Head.Time
+	wait := room.Questions.LessonWait
 	step := progress.skipTasks(max(int(room.Questions.LessonStep)+1, progress.passedSteps(now)))
 	asksFirst := mode.owesQuestion(step)
+
 	switch {
 	case room.Status.State == frame.Lobby || wait == frame.WaitsForReaders || room.Questions.MillisLeft > 0:
 	case asksFirst && len(mode.placesUpTo(step)) == step:
@@ -47,6 +49,7 @@ func (mode *roomMode) leadLesson() {
 	case wait == frame.WaitsForPage:
 		progress.leading.missedTime = now
 	}
+
 	due := progress.dueTime(step, asksFirst)
 	if due < now || due == progress.leading.missedTime {
 		due = 0

@@ -36,6 +36,7 @@ func (d *Dialog) OpenNodeTab() {
 		d.Open, d.node = false, consensus.None
 		return
 	}
+
 	if !d.checkCanCreate() {
 		return
 	}
@@ -45,15 +46,19 @@ func (d *Dialog) OpenNodeTab() {
 		d.Problem, d.OffersRestart = why, true
 		return
 	}
+
 	node := cmp.Or(d.node, side.Leader(), side.ShownNode(), 1)
 	if d.ws.Requests.IsSingleDecision() { // nobody leads for long, and N1 and N2 have the colors of a duel
 		node = cmp.Or(d.node, 1)
 	}
-	navigate := d.class.Platform.ReserveTab(texts.Get("boot.node", "node", node.String())) // browsers allow a new tab only during the click
+
+	// Browsers allow a new tab only during the click, so it is reserved before the room exists.
+	navigate := d.class.Platform.ReserveTab(texts.Get("boot.node", "node", node.String()))
 	if navigate == nil {
 		d.Problem = texts.Get("room.fork-blocked")
 		return
 	}
+
 	ready := func(ok bool) {
 		if ok {
 			navigate(d.class.nodeTabAddress(node))
@@ -131,27 +136,35 @@ func (c *Classroom) NodeLabel() TabLabel {
 	if id := r.MissingNode(); id != consensus.None {
 		return TabLabel{Title: texts.Get("room.tabs.no-node.title", "node", id.String())}
 	}
+
 	id, run := r.MyNode(), &r.Side().Run
 	if id == consensus.None || int(id) > len(run.Head().Nodes) {
 		return TabLabel{}
 	}
+
 	node := &run.Head().Nodes[id-1]
-	title, shape := id.String()+" "+wording.NodeRole(run, run.Head(), node), iconFollower
+	title := id.String() + " " + wording.NodeRole(run, run.Head(), node)
+	shape := iconFollower
 	if term, _ := wording.TermLabel(run, node.Term); term != "" {
 		title += " · " + term
 	}
+
 	switch role := run.Role(node.Role); {
 	case !r.IsConnected():
-		title, shape = id.String()+" "+texts.Get("room.is-away"), iconDown
+		title = id.String() + " " + texts.Get("room.is-away")
+		shape = iconDown
 	case node.BootCount == 0:
 		title = id.String() + " · " + texts.Get("page.name")
 	case !node.Up:
-		title, shape = texts.Get("pop.node-down", "node", id.String()), iconDown
+		title = texts.Get("pop.node-down", "node", id.String())
+		shape = iconDown
 	case role.CollectsVotes:
 		shape = iconCandidate
 	case role.IsLeader:
 		shape = iconLeader
 	}
+
+	// A # would end the data URL, so it is escaped. Bit 32 keeps the leading zeros of the color, and is cut off again.
 	fill, _ := display.PageTheme(false /* dark */).ColorsOfHue(run.HueIndex(node.Term))
 	color := "%23" + strconv.FormatUint(uint64(fill)|1<<32, 16)[1:]
 	return TabLabel{title, "data:image/svg+xml,<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32' stroke-width='5' " +

@@ -75,20 +75,26 @@ func (mode *roomMode) IsRevising() bool { return mode.revision != nil }
 
 // applyOwnAct applies an act as the playground does: at the moment that is shown, in place of everything that came later.
 func (mode *roomMode) applyOwnAct(a workspace.Act) {
-	w, r, s := mode.ws, mode.room, mode.room.Side()
+	w := mode.ws
+	r := mode.room
+	s := mode.room.Side()
 	w.Player.RoundCursor()
-	request, at := player.Request{Command: a.Command(s), OnRefusal: a.OnRefusal}, w.Player.T()
+
+	request := player.Request{Command: a.Command(s), OnRefusal: a.OnRefusal}
+	at := w.Player.T()
 	if r.IsLive() {
 		at = r.End()
 	}
 	if !a.KeepsPopover {
 		w.Popover.Close()
 	}
+
 	hasFuture := at < r.End() || slices.ContainsFunc(scenario.ActionsOf(s.Script), func(a scenario.Action) bool { return a.At > at })
 	if line, ok := request.Command.(frame.ActLine); ok {
 		line.SameClick = hasFuture || !w.IsSettled() // another click would have waited
 		request.Command = line
 	}
+
 	switch {
 	case request.Command == nil:
 		return
@@ -109,6 +115,8 @@ func (mode *roomMode) applyOwnAct(a workspace.Act) {
 		w.History.NoteAction(at)
 		s.Request(request)
 	}
+
+	// While the room has yet to accept a revision, the action waits with it, because it belongs to the revised run.
 	if mode.revision != nil {
 		mode.revision.actions = append(mode.revision.actions, request)
 	}

@@ -43,6 +43,7 @@ func (c *Classroom) RoomQuestion(roomQuestion *frame.Question) lesson.Question {
 	case frame.QuestionWhoLeads:
 		question = mode.leaderQuestion(roomQuestion.Term)
 	}
+
 	question.RightKey = ""
 	if !roomQuestion.Open && roomQuestion.Right != frame.Undecidable {
 		question.RightKey = ChoiceKey(roomQuestion.Right) // the relay's answer follows the rules, even if the node lied

@@ -88,21 +88,26 @@ func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber u
 	if !room.AcceptsFrame(requestNumber) {
 		return
 	}
+
 	w := mode.ws
-	stageBefore, wasRunning := stageOf(room), mode.ws.Player.Phase() == player.Running
+	stageBefore := stageOf(room)
+	wasRunning := mode.ws.Player.Phase() == player.Running
 	mode.dispatchFrame(s, f, requestNumber)
 	mode.updateDialog(stageBefore)
 	if !wasRunning && mode.ws.Player.Phase() == player.Running {
 		w.ShowOpenedRun()
 	}
+
 	mode.updateLesson(f)
 	mode.recordResults()
 	mode.selectOwnNode()
+
 	isManual := s.HasRun() && s.Run.Head().Manual
 	if isManual && !mode.wasManual {
 		w.Tab, w.IsSheetUp = workspace.TabLogs, false // this leaves the most room for the moves
 	}
 	mode.wasManual = isManual
+
 	mode.class.restoreLocalRun()
 	stillInRoom := mode.class.Room() == room // the frame may have made the page leave the room
 	mode.keepAwake(stillInRoom && room.IsConnected() && room.Status.State == frame.Playing)
@@ -239,8 +244,10 @@ func (c *Classroom) EnterRoom(id string) {
 		c.ws.Storage.Store(storageKeyHistory, "") // the inherited one may be outdated
 		live.StoreToken(c.ws.Storage, id, "")
 	}
+
 	r := live.New(c.ws.Player, c.ws.Storage, id)
-	r.WantsNode, r.WantedNode = c.opensForNode != consensus.None, c.opensForNode
+	r.WantsNode = c.opensForNode != consensus.None
+	r.WantedNode = c.opensForNode
 	c.opensForNode = consensus.None
 	switch {
 	case c.opensAsWall:
@@ -267,8 +274,10 @@ func (c *Classroom) switchToRoom(r *live.Room) {
 	c.ws.ForgetOrigin()
 	c.ws.History.Clear()
 	c.restoreHistory(r.ID)
+
 	c.ws.EnterMode(&roomMode{room: r, ws: c.ws, class: c}, r)
 	c.Dialog.show()
+
 	r.NodeCount = c.roomSizes[r.ID]
 	switch r.Purpose {
 	case live.ForVisitor:
@@ -278,7 +287,9 @@ func (c *Classroom) switchToRoom(r *live.Room) {
 	case live.ForNode:
 		r.VisitorName = texts.Get("room.node-tab.name")
 	}
-	isMember, isNamedOwner := r.Token != "", r.OwnerKey != "" && r.VisitorName != ""
+
+	isMember := r.Token != ""
+	isNamedOwner := r.OwnerKey != "" && r.VisitorName != ""
 	isElsewhere := r.IsLocal() && r.OwnerKey == "" // joining will fail and say why, so do not ask for a name
 	if isMember || isNamedOwner || r.Purpose == live.ForProjector || isElsewhere {
 		r.Join(c.Server())

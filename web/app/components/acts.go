@@ -133,20 +133,26 @@ func newActs(p *page.Page) Acts {
 		CrashLabel: texts.Get("acts.crash-leader", "leaderword", s.Run.LeaderWord()),
 		CrashHint:  texts.Get("acts.crash-leader.none", "leaderword", s.Run.LeaderWord()),
 	}
+
 	if s.IsLeaderless() {
-		c.DuelLabel, c.DuelHint = s.Run.Lang.Get("acts.duel"), s.Run.Lang.Get("acts.duel.says")
+		c.DuelLabel = s.Run.Lang.Get("acts.duel")
+		c.DuelHint = s.Run.Lang.Get("acts.duel.says")
 		c.DuelShortLabel = s.Run.Lang.Get("acts.duel.short")
 	}
 	if p.Requests.OffersNewDecision() {
-		c.RequestLabel, c.RequestHint = texts.Get("acts.new-decision"), texts.Get("acts.new-decision.says")
+		c.RequestLabel = texts.Get("acts.new-decision")
+		c.RequestHint = texts.Get("acts.new-decision.says")
 		c.RequestShortLabel = texts.Get("acts.new-decision.short")
 	} else if p.Requests.IsSingleDecision() {
-		c.RequestLabel, c.RequestHint, c.RequestPopup = texts.Get("pop.propose"), texts.Get("acts.propose.says"), "dialog"
+		c.RequestLabel = texts.Get("pop.propose")
+		c.RequestHint = texts.Get("acts.propose.says")
+		c.RequestPopup = "dialog"
 		c.RequestShortLabel = texts.Get("propose.submit")
 	}
 	if n := p.Requests.WaitingCount(); n > 0 {
 		c.RequestBadge = texts.Count("acts.waiting", n)
 	}
+
 	if !isLessonOrFigure(p) && !p.Share.IsRunChanged() {
 		c.Title = p.Classroom.RunTitle(p.Share.Title)
 	}
@@ -163,30 +169,41 @@ func (c *Acts) enableButtons(p *page.Page) {
 	traits := p.Traits()
 	c.CanRequest = !traits.HidesRequests // without clients, a click says why nothing is sent
 	c.HidesClusterFaults = traits.HidesClusterFaults
+
 	if n := s.Node(traits.OwnNode); n != nil && traits.HidesClusterFaults {
 		key := "pop.crash"
 		if !n.Up {
 			key = "pop.restart"
 		}
-		c.OwnNodeLabel, c.OwnNodeHint = texts.Get(key+".mine", "node", n.ID.String()), texts.Get(key+".says", "node", n.ID.String())
+		c.OwnNodeLabel = texts.Get(key+".mine", "node", n.ID.String())
+		c.OwnNodeHint = texts.Get(key+".says", "node", n.ID.String())
 	}
+
 	if id := s.Leader(); id != consensus.None {
-		c.CanCrash, c.CrashHint = true, texts.Get("acts.crash-leader.says", "node", id.String())
+		c.CanCrash = true
+		c.CrashHint = texts.Get("acts.crash-leader.says", "node", id.String())
 	}
 	if command, node := p.Requests.ExampleRead(); node != consensus.None {
-		c.CanRead, c.ReadHint = true, texts.Get("acts.read.says", "command", command, "node", node.String())
+		c.CanRead = true
+		c.ReadHint = texts.Get("acts.read.says", "command", command, "node", node.String())
 	}
+
 	if peers := s.CutPeers(); peers.Len() > 0 {
-		c.CanSplit, c.SplitHint = true, texts.Get("acts.cut.says", "node", s.Leader().String(), "names", s.Run.Names(peers))
+		c.CanSplit = true
+		c.SplitHint = texts.Get("acts.cut.says", "node", s.Leader().String(), "names", s.Run.Names(peers))
 	} else if g := s.Groups(player.SplitMinority); g != nil {
-		c.CanSplit, c.SplitHint = true, texts.Get("acts.minority.says", "nodes", formatGroups(g[0]))
+		c.CanSplit = true
+		c.SplitHint = texts.Get("acts.minority.says", "nodes", formatGroups(g[0]))
 	}
-	c.CanHeal, c.CanRestart = p.Actions.CanHeal(), p.Actions.CanRestartAll()
+
+	c.CanHeal = p.Actions.CanHeal()
+	c.CanRestart = p.Actions.CanRestartAll()
 	if c.SplitAct() == "heal" {
 		c.CanSplit, c.SplitHint = true, texts.Get("acts.heal.says")
 	} else if s.CutAwaitsLeader() {
 		c.SplitAwaitsLeader, c.SplitHint = true, c.CrashHint
 	}
+
 	var down []string
 	for _, n := range s.State().Nodes {
 		if !n.Up && !s.State().Removed.Has(n.ID) {

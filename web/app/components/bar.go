@@ -40,6 +40,7 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 	if r.HasStatus() && r.Status.State == frame.Lobby && p.Side().HasRun() {
 		c.Top.Headline = lobbyHeadline(p, r, c.Acts.Title)
 	}
+
 	for i, seat := range r.Status.Seats {
 		n := p.Side().Node(consensus.NodeID(i + 1))
 		isUp := n != nil && n.Up
@@ -48,19 +49,23 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 			c.Acts.Caption = texts.Get("room.stands-in", "node", n.ID.String())
 		}
 	}
+
 	if id := r.MissingNode(); id != consensus.None {
 		c.Top.Headline = texts.Get("room.tabs.no-node", "node", id.String())
 	}
 	if r.Role() != live.RoleNone && !c.Acts.IsAuthorCaption { // the card says what to do
 		c.Acts.Caption = ""
 	}
+
 	c.restrictActions(p, r)
 	if text := p.Classroom.LessonStatus(); text != "" && r.Role() == live.RoleNone { // otherwise the card shows it
 		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
 	}
 	if r.Status.Restarted && r.Status.State == frame.Lobby && !r.Role().AnswersQuestions() { // otherwise the card shows it
-		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = texts.Get("play.lobby.restarted"), true, true
+		c.Acts.Caption = texts.Get("play.lobby.restarted")
+		c.Acts.HasCaptions, c.Acts.IsAuthorCaption = true, true
 	}
+
 	c.Transport.adaptToRoom(p.Player, r)
 	if r.HasStatus() {
 		c.Bar = newBar(p, r)
@@ -102,10 +107,12 @@ func newBar(p *page.Page, r *live.Room) Bar {
 			c.Seats = append(c.Seats, dialogs.NewSeatRow(r, i))
 		}
 	}
+
 	if ownNodes := r.NodesOf(r.MyNumber); ownNodes.Len() > 0 {
 		c.OwnNodesLabel = texts.Get("room.you-are", "nodes", view.ListNodes(texts.Page(), ownNodes))
 		c.fillRefusal(p.Side(), ownNodes)
 	}
+
 	lacksTransport := r.Role() == live.RoleNode && p.Viewpoint() != consensus.None
 	if lacksTransport && r.IsPersonal() && r.IsConnected() && r.Status.State == frame.Paused {
 		c.StatusText = texts.Get("room.tabs.paused")
@@ -115,6 +122,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 			}
 		}
 	}
+
 	if r.WhyCannotPlay() == "" && r.IsLive() && (!r.IsPersonal() || lacksTransport) {
 		c.Buttons = dialogs.PlayButtons(r)
 	}
@@ -130,6 +138,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 	if _, label := p.Classroom.NextInCourse(); label != "" && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
 		c.Buttons = append(c.Buttons, widget.Button{Name: "next-run", Label: label, Class: "main", Do: p.Classroom.StartNextRun})
 	}
+
 	return c
 }
 

@@ -98,6 +98,7 @@ func (c *Screen) adaptToLesson(p *page.Page, l *course.Lesson) {
 	if l.HasTask() {
 		c.Mode = "task"
 	}
+
 	c.Card = Card{
 		Page: p, Lesson: l, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), HeadingURL: lesson.CoursePath,
 		BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on"),
@@ -105,16 +106,19 @@ func (c *Screen) adaptToLesson(p *page.Page, l *course.Lesson) {
 	}
 	card := &c.Card
 	if l.CanRetry() {
-		card.NextLabel, card.CanGoNext = texts.Get("learn.retry"), true
+		card.NextLabel = texts.Get("learn.retry")
+		card.CanGoNext = true
 	}
 	if l.Plan == nil {
 		return
 	}
+
 	c.Top.Headline = l.Plan.Text.Title
 	if !p.Fold.Logs && p.Side().HasRun() {
 		scene := p.Scene(p.Side())
 		c.LogsInWords = logs.Describe(&scene)
 	}
+
 	card.fillLesson(p, l)
 	if l.Failure == "" && l.StepIndex < len(l.Plan.Steps) {
 		c.Acts.TaskButtons = strings.Join(l.Plan.Steps[l.StepIndex].Buttons, " ")
@@ -131,11 +135,14 @@ func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	case l.Name == "":
 		c.Heading = ""
 	default:
-		c.Heading, c.HeadingURL = plan.Heading(texts.Page()), lesson.IndexPath(plan.Part)
+		c.Heading = plan.Heading(texts.Page())
+		c.HeadingURL = lesson.IndexPath(plan.Part)
 	}
+
 	c.ContentKey = plan.Text.Title + strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + l.Setback()
 	c.fillProgress(l.StepIndex, stepCount)
 	c.fillNavigation(p, l)
+
 	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
 		c.CompareLabel = walkthroughCompareLabel(l)
 		_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
@@ -167,10 +174,12 @@ func (c *Card) fillProgress(stepIndex, stepCount int) {
 // fillNavigation sets the buttons that lead to the previous and the next step.
 func (c *Card) fillNavigation(p *page.Page, l *course.Lesson) {
 	c.CanGoBack = l.StepIndex > 0
-	c.IsAdvancing, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
+	c.IsAdvancing = l.IsMoving()
+	c.AwaitsAnswer = l.AwaitsAnswer()
 	if c.AwaitsAnswer {
 		c.NextLabel = texts.Get("learn.show")
 	}
+
 	switch {
 	case l.StepIndex == len(l.Plan.Steps):
 		return
@@ -187,7 +196,9 @@ func (c *Card) fillNavigation(p *page.Page, l *course.Lesson) {
 // walkthroughCompareLabel returns the label of the button that compares the run of a walkthrough with a safe run, or ""
 // if there is none.
 func walkthroughCompareLabel(l *course.Lesson) string {
-	switch rulesOff, tolerant := l.DisabledRuleCount(), l.TolerantAlgorithm(); {
+	rulesOff := l.DisabledRuleCount()
+	tolerant := l.TolerantAlgorithm()
+	switch {
 	case rulesOff > 1:
 		return texts.Get("story.compare.all")
 	case rulesOff == 1:
@@ -201,24 +212,29 @@ func walkthroughCompareLabel(l *course.Lesson) string {
 // fillSummary fills in the card after the last step.
 func (c *Card) fillSummary(p *page.Page, l *course.Lesson) {
 	plan := l.Plan
-	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Summary)}
+	c.Title = texts.Get("learn.end")
+	c.Paragraphs = [][]Span{parseSpans(plan.Text.Summary)}
 	if step, ok := l.SkippedTask(); ok {
 		c.Setback = parseSpans(texts.Get("learn.skipped", "n", strconv.Itoa(step+1)))
 	}
 	if plan.Text.PaperSection != "" {
-		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), readingAddress(plan.ReadingURL)
+		c.ReadMore = texts.Get("learn.read", "section", plan.Text.PaperSection)
+		c.ReadMoreURL = readingAddress(plan.ReadingURL)
 	}
 	if plan.Text.Simplification != "" {
 		c.Simplification = parseSpans(plan.Text.Simplification)
 	}
+
 	c.BrokenRuns = l.BrokenRuns()
 	_, next := l.NextLesson()
 	c.NextLabel = texts.Get("learn.next", "title", next)
 	path, label := l.ExitLink()
 	c.HidesNext = next == "" || path != ""
-	c.ExitURL, c.ExitLabel = cmp.Or(path, "learn"), cmp.Or(label, texts.Get("learn.all"))
+	c.ExitURL = cmp.Or(path, "learn")
+	c.ExitLabel = cmp.Or(label, texts.Get("learn.all"))
 	if l.Name == "" {
-		c.NextLabel, c.HidesNext = cmp.Or(c.LeaveLabel, texts.Get("learn.explore")), false
+		c.NextLabel = cmp.Or(c.LeaveLabel, texts.Get("learn.explore"))
+		c.HidesNext = false
 	}
 }
 
@@ -260,7 +276,10 @@ func (c *Card) fillStep(l *course.Lesson, s *lesson.Step) {
 // fillTask fills in the hints and the buttons of a task, and the verdict once it is solved.
 func (c *Card) fillTask(l *course.Lesson, s *lesson.Step) {
 	text := &s.Text
-	c.HasTask, c.HasFailed, c.Setback = l.HasTask(), l.HasFailed(), parseSpans(l.Setback())
+	c.HasTask = l.HasTask()
+	c.HasFailed = l.HasFailed()
+	c.Setback = parseSpans(l.Setback())
+
 	c.HasMoreHints = l.HintsShown < len(text.Hints) && !l.AnswerRevealed
 	c.HintLabel = texts.Get("learn.hint")
 	if l.HasLeftStart() {
@@ -272,11 +291,14 @@ func (c *Card) fillTask(l *course.Lesson, s *lesson.Step) {
 		}
 	}
 	c.ContentKey += strconv.Itoa(len(c.Hints))
+
 	if !l.AnswerRevealed && !c.IsAdvancing {
-		c.NextLabel, c.AwaitsAnswer = texts.Get("learn.skip-task"), true
+		c.NextLabel = texts.Get("learn.skip-task")
+		c.AwaitsAnswer = true
 	}
 	c.CanRestart = l.AnswerRevealed || l.HasLeftStart()
 	c.CanSolve = !c.HasMoreHints && !l.AnswerRevealed || l.Solution != ""
+
 	if l.AnswerRevealed {
 		c.ResultText = parseSpans(l.FillRevealed(text.SolvedText))
 	}

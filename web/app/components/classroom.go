@@ -68,7 +68,8 @@ func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 	case live.RoleProjector:
 		c.WallShowsLogs = p.Classroom.ShowsLogs()
 		card.Title = c.Top.Headline
-		card.CanGoBack, card.BackLabel = true, texts.Get("play.wall-end")
+		card.CanGoBack = true
+		card.BackLabel = texts.Get("play.wall-end")
 	case live.RoleNode:
 		if isNodeTab(r) && p.Viewpoint() != consensus.None {
 			c.Top.TabHint = parseSpans(nodeTabHint(r))
@@ -76,7 +77,8 @@ func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 		if p.Classroom.IsLessonRunning() { // its texts refer to the picture of the cluster
 			return
 		}
-		card.CanGoBack, card.BackLabel = true, texts.Get("play.cluster")
+		card.CanGoBack = true
+		card.BackLabel = texts.Get("play.cluster")
 		if p.Viewpoint() == consensus.None {
 			card.BackLabel = texts.Get("play.node")
 		}
@@ -238,7 +240,8 @@ func (c *Card) addTeacherButtons(p *page.Page, r *live.Room) {
 	}
 	if _, label := p.Classroom.NextInCourse(); label != "" {
 		c.enableNext(label)
-		c.CanGoBack, c.BackLabel = len(r.Results) > 0, texts.Get("room.results")
+		c.CanGoBack = len(r.Results) > 0
+		c.BackLabel = texts.Get("room.results")
 	} else if len(r.Results) > 0 && !p.Classroom.IsLessonRunning() {
 		c.enableNext(texts.Get("room.results"))
 	}

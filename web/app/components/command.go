@@ -51,6 +51,7 @@ func newClientCommand(p *page.Page, client consensus.NodeID) Command {
 	}
 	c.addNodes(p)
 	c.Help = texts.Get("send.says")
+
 	run := &p.Side().Run
 	if p.Requests.IsSingleDecision() {
 		for _, value := range view.ExampleValues[:2] {
@@ -62,15 +63,19 @@ func newClientCommand(p *page.Page, client consensus.NodeID) Command {
 			c.Suggestions = append(c.Suggestions, command.Example())
 		}
 	}
+
 	typed := forms.NormalizeCommand(run, p.Forms.Command.Text)
 	if _, isForSlot := run.Protocol.CutSlotCommand(typed); isForSlot {
-		c.Usage, c.Help = run.Protocol.SlotCommand+" SLOT VALUE", texts.Get("send.slot")
+		c.Usage = run.Protocol.SlotCommand + " SLOT VALUE"
+		c.Help = texts.Get("send.slot")
 	} else if command := run.Machine.Command(typed); command != nil {
-		c.Usage, c.Help = command.Usage(), texts.Say(command.Description)
+		c.Usage = command.Usage()
+		c.Help = texts.Say(command.Description)
 		if command.Refusals != "" {
 			c.Help = texts.Get("store.refuses", "says", c.Help, "what", texts.Say(command.Refusals))
 		}
 	}
+
 	if !p.Side().IsClientIdle(int(client - consensus.ClientFirst)) {
 		c.Note = texts.Get("send.queued", "client", run.Name(client))
 	}

@@ -30,7 +30,10 @@ func (c *Popover) fillNode(p *page.Page) {
 		c.Open = false
 		return
 	}
-	c.Kind, c.Title, c.Details = "node", workspace.NodeTitle(s, id), narrate.WaitsFor(&s.Run, s.Cursor, s.Selected)
+
+	c.Kind = "node"
+	c.Title = workspace.NodeTitle(s, id)
+	c.Details = narrate.WaitsFor(&s.Run, s.Cursor, s.Selected)
 	if p.HasPlainLabels() && node.Up {
 		c.Title = texts.Get("pop.node-plain", "node", id.String(), "role", wording.NodeRole(&s.Run, s.State(), node))
 	}
@@ -38,6 +41,7 @@ func (c *Popover) fillNode(p *page.Page) {
 	if s.State().Removed.Has(id) {
 		return
 	}
+
 	if node.Up {
 		c.addUpNodeButtons(p, id)
 	} else {
@@ -53,11 +57,13 @@ func (c *Popover) fillNode(p *page.Page) {
 		c.addAction("wipe", scenario.Action{Kind: scenario.Wipe, Node: id}, "node", id.String())
 		c.addAction("destroy", scenario.Action{Kind: scenario.Remove, Node: id}, "node", id.String())
 	}
+
 	c.addButton("inspect", "", p.Selection.Inspect)
 	if p.OffersViewpoints() && p.Viewpoint() != id {
 		c.addButton("viewpoint", "", func() { p.SetViewpoint(id) }, "node", id.String())
 	}
 	c.addNodeSettings(id)
+
 	if !p.Traits().IsNarrated { // a lesson may ask for any of them
 		c.RareButtons = []string{"pause", "wipe", "destroy"}
 		if !s.Run.Protocol.IsByzantine() && !view.ByzantineNodes(s.State()).Has(id) {
@@ -128,8 +134,11 @@ func (c *Popover) fillClient(p *page.Page) {
 	id := p.Side().Selected.Node
 	client := p.Side().State().Client(id)
 	if client != nil {
-		c.Kind, c.Description, c.Command = "client", "", newClientCommand(p, id)
+		c.Kind = "client"
+		c.Description = ""
+		c.Command = newClientCommand(p, id)
 	}
+
 	if client != nil && client.Pause.IsSet() {
 		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", id.String()).Class = "main"
 	} else if client != nil {
@@ -170,6 +179,7 @@ func (c *Popover) fillMessage(p *page.Page) {
 				c.Details = append(c.Details, texts.Get("pop.awaited", "client", end.String(), "command", command))
 			}
 		}
+
 		if flight.Held {
 			c.addButton("deliver", "g", func() { p.Actions.Act(scenario.Action{Kind: scenario.Deliver, Message: id}) }).Class = "main"
 		}
@@ -181,6 +191,7 @@ func (c *Popover) fillMessage(p *page.Page) {
 				"time", wording.FormatDuration(delay))
 		}
 	}
+
 	if s := p.Side(); p.OffersSource(s) && p.Viewpoint() == consensus.None {
 		if event, ok := inspect.SendingEvent(&s.Run, s.Cursor, id); ok {
 			c.addButton("source", "", func() { p.ShowSourceAt(s.Number, event, 0) })
@@ -195,6 +206,7 @@ func (c *Popover) fillNetworkLink(p *page.Page) {
 	st := p.Side().State()
 	c.Kind = "link"
 	c.Title = texts.Get("pop.link", "one", a.String(), "other", b.String())
+
 	for _, direction := range [...][2]consensus.NodeID{{a, b}, {b, a}} {
 		from, to := direction[0], direction[1]
 		if !from.IsNode() || !to.IsNode() {
@@ -206,10 +218,12 @@ func (c *Popover) fillNetworkLink(p *page.Page) {
 		}
 		c.addButton(name, "", func() { p.Actions.ToggleNetworkLink(from, to) }, "from", from.String(), "to", to.String())
 	}
+
 	if !a.IsNode() || !b.IsNode() {
 		return
 	}
 	c.addNetworkSettings(a, b)
+
 	if cut := st.Cuts[a].Has(b); cut == st.Cuts[b].Has(a) {
 		name := "cut-both"
 		if cut {
@@ -228,7 +242,8 @@ func (c *Popover) fillNetworkLink(p *page.Page) {
 func (c *Popover) fillPeerChoice(p *page.Page) {
 	from := p.Popover.Node
 	c.Kind = "link-to"
-	c.Title, c.Description = texts.Get("pop.link-to", "node", from.String()), texts.Get("pop.link-to.says", "node", from.String())
+	c.Title = texts.Get("pop.link-to", "node", from.String())
+	c.Description = texts.Get("pop.link-to.says", "node", from.String())
 	for i := range p.Side().State().Nodes {
 		if id := consensus.NodeID(i + 1); id != from {
 			button := c.addButton("to", "", func() { p.Selection.ChoosePeer(id) }, "from", from.String(), "to", id.String())
@@ -244,13 +259,18 @@ func (c *Popover) fillPartition(p *page.Page) {
 	one, other := p.Selection.ChosenGroups()
 	c.Title = texts.Get("pop.partition")
 	c.Description = texts.Get("pop.partition.says", "one", view.ListNodes(texts.Page(), one), "other", view.ListNodes(texts.Page(), other))
+
 	for i := range s.State().Nodes {
 		id := consensus.NodeID(i + 1)
 		button := c.addButton("side", "", func() { p.Popover.ToggleChosenNode(id) }, "node", id.String())
-		button.Label, button.Pressed, button.Class = id.String(), one.Has(id), "toggle"
+		button.Label = id.String()
+		button.Pressed = one.Has(id)
+		button.Class = "toggle"
 	}
+
 	button := c.addButton("partition-now", "", p.Selection.PartitionGroups)
-	button.Class, button.Disabled = "main", one.Len() == 0 || other.Len() == 0
+	button.Class = "main"
+	button.Disabled = one.Len() == 0 || other.Len() == 0
 	c.addPartitionPresets(p)
 	c.addPartialFaults(p)
 }
@@ -279,15 +299,19 @@ func (c *Popover) fillLie(p *page.Page) {
 		c.Open = false
 		return
 	}
-	c.Kind, c.Title = "lie", texts.Get("pop.lie.title", "node", id.String())
+
+	c.Kind = "lie"
+	c.Title = texts.Get("pop.lie.title", "node", id.String())
 	c.Description = texts.Get("pop.lie.usual")
 	if p.Popover.ChosenNodes.Len() > 0 {
 		c.Description = texts.Get("pop.lie.chosen", "names", view.ListNodes(texts.Page(), p.Popover.ChosenNodes))
 	}
+
 	for i := range s.State().Nodes {
 		if to := consensus.NodeID(i + 1); to != id {
 			button := c.addButton("audience", "", func() { p.Popover.ToggleChosenNode(to) }, "node", to.String())
-			button.Pressed, button.Class = p.Popover.ChosenNodes.Has(to), "toggle"
+			button.Pressed = p.Popover.ChosenNodes.Has(to)
+			button.Class = "toggle"
 		}
 	}
 	c.Sections = []Section{lieSection(p, id)}

@@ -34,6 +34,7 @@ func newNotices(p *page.Page) (list []Notice) {
 	} else if text != "" {
 		list = append(list, Notice{Kind: "wrong", AriaRole: "status", Text: text})
 	}
+
 	for _, s := range p.Player.Sides {
 		if !s.HasRun() {
 			continue
@@ -42,12 +43,14 @@ func newNotices(p *page.Page) (list []Notice) {
 			list = append(list, notice)
 		}
 	}
+
 	if cure, ok := p.Actions.SuggestedCure(); ok && p.Course.Practice() == nil {
 		list = append(list, Notice{
 			Kind: "cure", AriaRole: "status", Text: cure.Text, ButtonLabel: cure.Label, Do: func() { p.Actions.ApplyCure(cure) },
 			CanClose: true, Close: func() { p.Actions.DeclineCure(cure) },
 		})
 	}
+
 	for i, n := range p.Player.List {
 		list = append(list, Notice{
 			Kind: noticeKindNames[n.Kind], AriaRole: "status", Text: n.Text,

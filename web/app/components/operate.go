@@ -35,7 +35,8 @@ func (c *Popover) beginOperatorPage(p *page.Page, kind string) bool {
 	s := p.Side()
 	c.Open = s.Node(s.Selected.Node) != nil
 	if c.Open {
-		c.Kind, c.Title = kind, workspace.NodeTitle(s, s.Selected.Node)
+		c.Kind = kind
+		c.Title = workspace.NodeTitle(s, s.Selected.Node)
 		c.addNodeTabs(p)
 		c.QuestionLink = widget.NewQuestionLink(p.Workspace, questionIDByPage[kind])
 	}
@@ -66,12 +67,16 @@ func (c *Popover) fillOperations(p *page.Page) {
 	if !c.beginOperatorPage(p, "operate") {
 		return
 	}
+
 	s := p.Side()
-	id, members, operations := s.Selected.Node, s.Run.Members(s.State()), s.Run.Protocol.Operations
+	id := s.Selected.Node
+	members := s.Run.Members(s.State())
+	operations := s.Run.Protocol.Operations
 	if !s.Run.Protocol.ChangesMembers() {
 		c.addLeaderOperations(id)
 		return
 	}
+
 	addMatching := func(matches func(*spec.OperationInfo) bool) {
 		for i := range operations {
 			if matches(&operations[i]) && slices.Contains(operations[i].AppliesTo, members.Kind(id)) {
@@ -79,6 +84,7 @@ func (c *Popover) fillOperations(p *page.Page) {
 			}
 		}
 	}
+
 	for i := range operations {
 		switch {
 		case len(operations[i].AppliesTo) == 0 && members.IsJoint():
@@ -89,6 +95,7 @@ func (c *Popover) fillOperations(p *page.Page) {
 			b.Label = texts.Get("pop.hand-over", "label", b.Label, "node", to.String())
 		}
 	}
+
 	c.addButton("voters", "", func() { p.Selection.ShowPopoverPage(workspace.PopoverVoters) }).SecondaryText = texts.Get("pop.voters.says")
 	addMatching(func(o *spec.OperationInfo) bool { return o.ChangesMembers })
 	addMatching(func(o *spec.OperationInfo) bool { return !o.ChangesMembers && !o.MakesLeader })
@@ -124,7 +131,8 @@ func transferTarget(p *page.Page, id consensus.NodeID, members consensus.Members
 // fillAddNode asks what a new node should be.
 func (c *Popover) fillAddNode(p *page.Page) {
 	id := p.Actions.SpareNode()
-	c.Kind, c.QuestionLink = "add", widget.NewQuestionLink(p.Workspace, questionIDByPage["add"])
+	c.Kind = "add"
+	c.QuestionLink = widget.NewQuestionLink(p.Workspace, questionIDByPage["add"])
 	c.Title = texts.Get("pop.add.title", "node", id.String())
 	for i, o := range p.Side().Run.Protocol.Operations {
 		if slices.Contains(o.AppliesTo, consensus.NonMember) {
@@ -138,8 +146,11 @@ func (c *Popover) fillVoters(p *page.Page) {
 	if !c.beginOperatorPage(p, "voters") {
 		return
 	}
-	c.Title, c.Description = texts.Get("pop.voters.title"), texts.Get("pop.voters.how")
+
+	c.Title = texts.Get("pop.voters.title")
+	c.Description = texts.Get("pop.voters.how")
 	c.addVoterToggles(p)
+
 	changes := p.Actions.VoterChanges()
 	b := c.addButton("change-now", "", func() { p.Actions.Operate(changes...) })
 	b.Class, b.Disabled = "main", len(changes) == 0

@@ -51,6 +51,7 @@ func newPopover(p *page.Page) Popover {
 	if p.Player.Phase() != player.Running && p.Popover.Kind != workspace.PopoverHelp {
 		return c
 	}
+
 	c.Open = true
 	switch p.Popover.Kind {
 	case workspace.PopoverNode:
@@ -84,21 +85,29 @@ func newPopover(p *page.Page) Popover {
 	case workspace.PopoverVariants:
 		c.fillVariants(p)
 	case workspace.PopoverNewRun:
-		c.Kind, c.Title, c.Description = "new", texts.Get("setup.title"), texts.Get("setup.says", "seed", seedText(p))
+		c.Kind = "new"
+		c.Title = texts.Get("setup.title")
+		c.Description = texts.Get("setup.says", "seed", seedText(p))
 	case workspace.PopoverBranches:
 		c.fillBranches(p)
 	case workspace.PopoverTools:
 		c.fillTools(p)
 	case workspace.PopoverOpenFile: // a browser shows its file dialog only after a click, and the site's search leads here too
-		c.Kind, c.Title, c.Description = "file", texts.Get("command.open-file"), texts.Get("share.open-file.says")
+		c.Kind = "file"
+		c.Title = texts.Get("command.open-file")
+		c.Description = texts.Get("share.open-file.says")
 		c.addButton("choose-file", "", p.ChooseFile).Class = "main"
 	case workspace.PopoverHelp:
-		c.Kind, c.Title, c.Description, c.Shortcuts = "help", texts.Get("help.title"), texts.Get("help.says"), page.KeyHelpRows()
+		c.Kind = "help"
+		c.Title = texts.Get("help.title")
+		c.Description = texts.Get("help.says")
+		c.Shortcuts = page.KeyHelpRows()
 	case workspace.PopoverLegend:
 		c.fillLegend(p)
 	default:
 		c.Open = false
 	}
+
 	if p.Popover.SymbolExplanation != "" {
 		c.Description = p.Popover.SymbolExplanation
 	}
@@ -128,7 +137,9 @@ func (c *Popover) ShownButtons() []widget.Button {
 // fillLegend lists what the symbols on the scene mean, and adds a button for the keyboard help.
 func (c *Popover) fillLegend(p *page.Page) {
 	s := p.Scene(p.Side())
-	c.Kind, c.Title, c.Description = "legend", texts.Get("legend.title"), texts.Get("legend.says")
+	c.Kind = "legend"
+	c.Title = texts.Get("legend.title")
+	c.Description = texts.Get("legend.says")
 	c.Legend = scene.Legend(&s, p.IsPanelVisible(workspace.TabLogs))
 	if l := p.Course.Lesson(); l == nil || l.HasTask() {
 		c.Buttons = append(c.Buttons, widget.Button{
@@ -191,7 +202,9 @@ func (c *Popover) describeSelection(p *page.Page) inspect.Inspection {
 
 // fillBranches lists the branches of the run.
 func (c *Popover) fillBranches(p *page.Page) {
-	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
+	c.Kind = "branches"
+	c.Title = texts.Get("acts.branches")
+	c.Description = texts.Get("acts.branches.says")
 	for i, b := range p.History.Branches() {
 		c.Buttons = append(c.Buttons, widget.Button{
 			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", widget.FormatRoundedDuration(b.Frontier)),
@@ -205,6 +218,7 @@ func (c *Popover) fillTools(p *page.Page) {
 	c.Kind, c.Title = "tools", texts.Get("top.tools")
 	traits := p.Traits()
 	hasLinks := len(p.Side().State().Nodes) > 1
+
 	type tool struct {
 		command   string
 		isOffered bool
@@ -222,18 +236,21 @@ func (c *Popover) fillTools(p *page.Page) {
 			c.Sections = append(c.Sections, group)
 		}
 	}
+
 	addGroup(texts.Get("top.tools.cluster"), []tool{
 		{"split", hasLinks},
 		{"slow-link", hasLinks},
 		{"add-node", p.Actions.CanAddNode()},
 		{"edit-logs", p.Narrow && p.LogEditor.IsOffered()}, // a wide screen has a button under the logs
 	})
+
 	addGroup(texts.Get("top.tools.run"), []tool{
 		{"new-run", traits.CanEdit},
 		{"edit-script", traits.CanEdit},
 		{"open-file", traits.CanEdit},
 		{"room", p.Narrow && traits.HasRoomButton},
 	})
+
 	_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
 	addGroup(texts.Get("top.tools.test"), []tool{
 		{"test", traits.CanEdit},
@@ -241,5 +258,6 @@ func (c *Popover) fillTools(p *page.Page) {
 		{"compare", p.Narrow && traits.HasCompareButton},
 		{"load-implementation", traits.CanEdit},
 	})
+
 	addGroup(texts.Get("top.tools.help"), []tool{{"help", true}})
 }

@@ -31,11 +31,13 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 	card := &c.Card
 	card.BackLabel, _ = pr.Alternative()
 	card.CanGoBack = card.BackLabel != ""
+
 	switch {
 	case pr.Failure != "":
 		card.Title = texts.Get("practice.failed")
 		card.addParagraph(pr.Failure)
-		card.ExitURL, card.ExitLabel = lesson.PracticePath, texts.Get("practice.topics")
+		card.ExitURL = lesson.PracticePath
+		card.ExitLabel = texts.Get("practice.topics")
 	case pr.Current != nil:
 		q := board.Question{Problem: &pr.Current.Problem, Selected: pr.Selected, Finding: pr.Finding, Tap: pr.Tap}
 		if pr.Verdict == nil {
@@ -49,6 +51,7 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 		}
 		q.Move, q.Run = pr.Move(), &p.Side().Run
 		c.Board = board.New(q)
+
 		if pr.Round != nil {
 			card.fillRound(pr)
 		} else {
@@ -69,7 +72,9 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 		card.fillSkills(problem.Kinds)
 		card.Practice.IsIndex = true
 	}
-	card.ContentKey, c.Announcement = card.ProgressText+card.Title, ""
+
+	card.ContentKey = card.ProgressText + card.Title
+	c.Announcement = ""
 	if pr.Move() == nil { // the stepper announces its own caption
 		c.Announcement = card.spokenText()
 	}
@@ -117,7 +122,9 @@ func (c *Card) fillResults(pr *course.Practice) {
 func (c *Card) fillProblem(pr *course.Practice) {
 	asked := &pr.Current.Problem
 	kind := lesson.ProblemKinds[asked.Kind].Name
-	c.Title, c.NextLabel, c.CanGoNext = texts.Get("practice.ask."+kind), texts.Get("practice.check"), pr.CanAdvance()
+	c.Title = texts.Get("practice.ask." + kind)
+	c.NextLabel = texts.Get("practice.check")
+	c.CanGoNext = pr.CanAdvance()
 	c.addParagraph(texts.Get("practice.given."+kind, "ballot", string(spec.AppendTerm(nil, asked.Ballot, spec.TermBallot))))
 	c.addParagraph(texts.Get("practice.how." + kind))
 }

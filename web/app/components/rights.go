@@ -16,6 +16,7 @@ func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
 	if !ok {
 		return
 	}
+
 	whyForbidden := func(kind scenario.ActionKind) string {
 		return r.WhyForbidden(scenario.Action{Kind: kind, Node: action.Node, Peer: action.Peer, Message: action.Message})
 	}
@@ -25,6 +26,7 @@ func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
 	if why := whyForbidden(scenario.Request); why != "" && c.Command.IsShown() {
 		c.Command.Disabled, c.Description = true, why
 	}
+
 	for i := range c.Buttons {
 		button := &c.Buttons[i]
 		kind := action.Kind
@@ -38,6 +40,7 @@ func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
 		case "lie":
 			kind = scenario.Byzantine
 		}
+
 		if why := whyForbidden(kind); why != "" {
 			button.Disabled, button.Description = true, why
 			c.Description = why

@@ -86,6 +86,7 @@ var phaseNames = [...]string{"waiting", "opening", "running", "lost"} // by play
 func Show(p *page.Page) Screen {
 	panel := p.VisibleTab()
 	requestWorkerData(p, panel)
+
 	c := Screen{
 		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: panels.Why{Workspace: p.Workspace, IsBrief: panel == workspace.TabLogs && p.Traits().HasSidePanel},
 		Transport: newTransport(p.Workspace), Sharing: dialogs.NewSharing(p), Room: dialogs.NewRooms(p), Loader: dialogs.NewLoader(p), Bar: Bar{Page: p},
@@ -95,7 +96,9 @@ func Show(p *page.Page) Screen {
 		Testing:  dialogs.NewTesting(p),
 		Replays:  dialogs.NewReplays(p),
 	}
-	c.Acts.OpenMenu, c.Announcement = c.Popover.Kind, p.Announcement()
+	c.Acts.OpenMenu = c.Popover.Kind
+	c.Announcement = p.Announcement()
+
 	if p.Traits().HasSidePanel {
 		c.fillTabs(p, panel)
 		if p.Course.SuggestedLesson() != "" {
@@ -105,6 +108,7 @@ func Show(p *page.Page) Screen {
 	if p.Side().HasRun() {
 		c.fillPanels(p, panel)
 	}
+
 	if p.Player.IsComparing() {
 		c.adaptToComparison(p)
 	}
@@ -122,6 +126,8 @@ func Show(p *page.Page) Screen {
 	if id := p.Viewpoint(); id != consensus.None {
 		c.adaptToViewpoint(p, id)
 	}
+
+	// These come last, because they depend on the buttons, cards and notices that the adaptations above have left.
 	if c.Popover.Kind == "tools" {
 		c.Popover.Buttons = c.Acts.overflowButtons()
 	}
@@ -217,6 +223,7 @@ func (c *Screen) fillPanels(p *page.Page, panel workspace.Tab) {
 	if !hasTabs && p.Fold.Panels {
 		return
 	}
+
 	if !hasTabs || panel == workspace.TabEvents || panel == workspace.TabLogs {
 		c.Why = panels.NewWhy(p.Workspace, c.Why.IsBrief)
 	}
@@ -228,6 +235,7 @@ func (c *Screen) fillPanels(p *page.Page, panel workspace.Tab) {
 	if panel == workspace.TabCode || panel == workspace.TabRules {
 		c.MoreRulesLabel = panels.MoreRulesLabel(p.Workspace)
 	}
+
 	switch panel {
 	case workspace.TabInspect:
 		c.Inspector = panels.NewInspector(p.Workspace)
@@ -289,7 +297,8 @@ func (c *Screen) adaptToComparison(p *page.Page) {
 	}
 	for _, s := range p.Player.Sides {
 		if p.Player.Phase() == player.Running && s.Leader() != consensus.None {
-			c.Acts.CanCrash, c.Acts.CrashHint = true, texts.Get("compare.crash.says")
+			c.Acts.CanCrash = true
+			c.Acts.CrashHint = texts.Get("compare.crash.says")
 		}
 	}
 }

@@ -50,10 +50,12 @@ func (c *Card) fillSkills(kinds []problem.Kind) string {
 // fillRoundEnd shows where the student stands in the skills of a topic.
 func (c *Card) fillRoundEnd(pr *course.Practice) {
 	kinds := pr.Topic.Kinds()
-	c.ExitURL, c.ExitLabel = "learn#continue", texts.Get("learn.resume")
+	c.ExitURL = "learn#continue"
+	c.ExitLabel = texts.Get("learn.resume")
 	if pr.Topic.IsSkill {
 		kinds, c.ExitURL = problem.Kinds, lesson.CoursePath
 	}
+
 	c.Title = c.fillSkills(kinds)
 	if followsLesson := !pr.Topic.IsSkill && !slices.Contains(lesson.CoreParts, pr.Topic.Name); followsLesson {
 		c.Title = texts.Get("practice.so-far")
@@ -65,9 +67,11 @@ func (c *Card) fillRoundEnd(pr *course.Practice) {
 
 // fillEnding sums up the core.
 func (c *Card) fillEnding() {
-	c.Title, c.Practice.IsEnding = c.fillSkills(problem.Kinds), true
+	c.Title = c.fillSkills(problem.Kinds)
+	c.Practice.IsEnding = true
 	c.addParagraph(texts.Get("practice.ending"))
-	c.ExitURL, c.ExitLabel = lesson.ComparisonPath, texts.Get("practice.comparison")
+	c.ExitURL = lesson.ComparisonPath
+	c.ExitLabel = texts.Get("practice.comparison")
 }
 
 // fillRound fills in the progress through a topic, and what the buttons do in a pair.
@@ -85,12 +89,16 @@ func (c *Card) fillRound(pr *course.Practice) {
 		}
 		c.StepStates = append(c.StepStates, state)
 	}
+
 	n, isPair := strconv.Itoa(pr.Index+1), pr.Case.Size() > 1
 	c.Practice.OffersSkip = len(r.Open) > 0 && !pr.IsLoading()
-	if pr.Verdict == nil { // the name of the case would give the answer away
+
+	// Before the verdict, the name of the case would give the answer away.
+	if pr.Verdict == nil {
 		c.ProgressText = texts.Get("practice.single")
 		if isPair {
-			c.ProgressText, c.NextLabel = texts.Get("practice.pair."+n), texts.Get("practice.check-both")
+			c.ProgressText = texts.Get("practice.pair." + n)
+			c.NextLabel = texts.Get("practice.check-both")
 		}
 		if pr.Case.IsOptional() {
 			c.ProgressText = texts.Get("practice.optional", "n", n)
@@ -100,7 +108,9 @@ func (c *Card) fillRound(pr *course.Practice) {
 		}
 		return
 	}
-	c.ProgressText, c.NextLabel = texts.Get("practice.shown", "case", caseTitle(pr.Case)), texts.Get("practice.next")
+
+	c.ProgressText = texts.Get("practice.shown", "case", caseTitle(pr.Case))
+	c.NextLabel = texts.Get("practice.next")
 	if slices.Contains(r.Open, pr.Case) {
 		key := "practice.missed"
 		if c.Course.Skills.IsHalfway(pr.Case) {
@@ -111,6 +121,7 @@ func (c *Card) fillRound(pr *course.Practice) {
 	if isPair {
 		c.ProgressText = texts.Get("practice.answer", "n", n) + " · " + c.ProgressText
 	}
+
 	if pr.IsFirstOfPair() {
 		c.NextLabel = texts.Get("practice.other-answer")
 	} else if len(r.Open) == 0 {

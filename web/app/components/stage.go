@@ -45,26 +45,31 @@ func newStage(p *page.Page) Stage {
 		c.FixedOptions = fixedOptions(s, l.StepOptions())
 		return c
 	}
+
 	showsControls := p.OffersViewpoints() || p.Player.IsComparing() && !p.Narrow
 	if !s.HasRun() || !showsControls || p.Viewpoint() != consensus.None {
 		return c
 	}
+
 	shown := p.Stage(s)
 	if stages := p.PickerStages(s); len(stages) > 1 {
 		for i, stage := range stages {
-			name, title := string(stage), texts.Get("stage."+string(stage))
+			name := string(stage)
+			title := texts.Get("stage." + string(stage))
 			if i == 0 { // the ring, or the picture that replaces it
 				title = texts.Get("stage.ring")
 			}
 			c.Pictures = append(c.Pictures, widget.Choice{Name: name, Title: title, Chosen: stage == shown})
 		}
 	}
+
 	if r := p.Classroom.Room(); r != nil {
 		c.WhyDisabled = r.WhyForbidden(scenario.Action{Kind: scenario.SetOption})
 	}
 	if shown != scenario.StageCache { // that picture is not about replication
 		c.addOptions(s)
 	}
+
 	lacksCorner := p.Narrow || p.Player.IsComparing()
 	c.NeedsRow = shown != scenario.StageRing || c.Options != nil || c.Pictures != nil && lacksCorner
 	return c
@@ -127,8 +132,10 @@ func (c *Stage) addOptions(s *player.Side) {
 
 // optionValues returns the menu of option i. A quorum's menu has each size once, by its name if it has one.
 func optionValues(s *player.Side, i int, label string) (menu []widget.Choice) {
-	info, n := &s.Run.Protocol.Options[i], s.Run.Cluster().NodesWith(s.State(), spec.Stores).Len()
+	info := &s.Run.Protocol.Options[i]
+	n := s.Run.Cluster().NodesWith(s.State(), spec.Stores).Len()
 	_, isQuorum := forms.QuorumOption(&s.Run, s.State(), i)
+
 	values := []int64{s.Option(i)}
 	for _, choice := range info.Choices {
 		values = append(values, choice.Value)
@@ -138,6 +145,7 @@ func optionValues(s *player.Side, i int, label string) (menu []widget.Choice) {
 			values = append(values, v)
 		}
 	}
+
 	size := func(v int64) int {
 		if isQuorum {
 			return spec.LevelSize(v, n)

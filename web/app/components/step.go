@@ -23,6 +23,7 @@ func (c *Popover) fillStep(p *page.Page) {
 		c.Open = false
 		return
 	}
+
 	start := run.Event(first)
 	c.Kind, c.Title = "step", wording.FormatTime(start.T)
 	if start.Node != consensus.None {
@@ -31,6 +32,7 @@ func (c *Popover) fillStep(p *page.Page) {
 	if picked := s.Selected.Step - 1; picked > first && run.Event(picked).Kind.IsReport() { // a band, which its step explains
 		c.Details = append(c.Details, narrate.Sentence(run, picked))
 	}
+
 	var listed consensus.RuleSet
 	for _, i := range explainingEvents(run, first, end) {
 		c.Details = append(c.Details, narrate.Sentence(run, i))
@@ -39,6 +41,7 @@ func (c *Popover) fillStep(p *page.Page) {
 			continue
 		}
 		listed = listed.With(rule)
+
 		button := widget.Button{
 			Name: "source", Label: wording.RuleName(run, rule), Description: wording.RuleDescription(run, rule),
 			Disabled: !p.OffersSource(s), Do: func() { p.ShowSourceAt(s.Number, i, rule) },

@@ -18,22 +18,26 @@ type Stepper struct {
 
 // fillFeedback states the whole answer, and then explains the finding or its current move.
 func (c *Card) fillFeedback(pr *course.Practice) {
-	if c.Grade = "right"; pr.IsWrong() {
+	c.Grade = "right"
+	if pr.IsWrong() {
 		c.Grade = "wrong"
 	}
 	c.Title = texts.Join(texts.Get("practice.grade."+c.Grade), feedback.Answer(&pr.Current.Problem, &pr.Current.Solution))
+
 	c.Practice.OffersPlayground = pr.HasRun()
 	if pr.HasRun() || pr.Moves != nil {
 		c.Stepper = &Stepper{NextLabel: texts.Get("feedback.start"), Step: pr.StepMove}
 	}
 	if move := pr.Move(); move != nil {
-		c.Stepper.Caption, c.Stepper.NextLabel = move.Caption, texts.Get("feedback.next")
+		c.Stepper.Caption = move.Caption
+		c.Stepper.NextLabel = texts.Get("feedback.next")
 		c.Stepper.Position = strconv.Itoa(pr.MoveNumber) + " / " + strconv.Itoa(len(pr.Moves))
 		if pr.MoveNumber == len(pr.Moves) {
 			c.Stepper.NextLabel = texts.Get("feedback.return")
 		}
 		return
 	}
+
 	why := texts.Sentence(pr.Finding.Why)
 	if subject := texts.Sentence(pr.Finding.Title); !strings.HasSuffix(c.Title, subject) {
 		why = texts.Get("feedback.finding", "subject", subject, "why", why)

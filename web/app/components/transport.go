@@ -45,14 +45,19 @@ func newTransport(w *workspace.Workspace) Transport {
 		AtEnd:     w.IsLive() && w.Player.Phase() == player.Running && w.Side().Head.State == frame.Running,
 		ToEndHint: texts.Get("time.live.says"),
 	}
+
 	if w.Traits().HasPaceButton {
 		c.PaceLabel = figure.SpeedLabel(w)
 		c.PaceHint = texts.Get("time.pace.now", "speed", c.PaceLabel)
 	}
 	if w.Player.IsPlaying() {
-		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.pause"), texts.Get("time.pause.says"), "i-pause"
+		c.PlayLabel = texts.Get("time.pause")
+		c.PlayHint = texts.Get("time.pause.says")
+		c.PlayIcon = "i-pause"
 	} else if w.IsAtEndOfLink() {
-		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.replay"), texts.Get("time.replay.says"), "i-replay"
+		c.PlayLabel = texts.Get("time.replay")
+		c.PlayHint = texts.Get("time.replay.says")
+		c.PlayIcon = "i-replay"
 	}
 	return c
 }
@@ -65,13 +70,16 @@ func (c *Transport) adaptToRoom(p *player.Player, r *live.Room) {
 	if followsRoom {
 		c.Speed = playback.SpeedOf(r.Status.Pace)
 	}
+
 	if r.IsPersonal() && r.IsConnected() { // the playground's hints apply
 		return
 	}
-	c.ToEndHint, c.PlayHint = texts.Get("room.live-says"), roomPlayHint(p, r)
+	c.ToEndHint = texts.Get("room.live-says")
+	c.PlayHint = roomPlayHint(p, r)
 	if !followsRoom {
 		return
 	}
+
 	c.SpeedHint = texts.Get("room.speed-all")
 	if why := r.WhyOwnersOnly(); why != "" {
 		c.SpeedDisabled, c.SpeedHint = true, why

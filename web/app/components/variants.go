@@ -30,7 +30,10 @@ func (c *Popover) addPartialFaults(p *page.Page) {
 // fillVariants shows how variants of the algorithms behave under a fault of partial connectivity.
 func (c *Popover) fillVariants(p *page.Page) {
 	key := "partial." + scenario.PartialFaultNames[p.Selection.VariantsFault]
-	c.Kind, c.Title, c.Description = "variants", texts.Get("partial.title"), texts.Get(key+".says")
+	c.Kind = "variants"
+	c.Title = texts.Get("partial.title")
+	c.Description = texts.Get(key + ".says")
+
 	for i, name := range scenario.PartialFaultNames {
 		fault := scenario.PartialFault(i)
 		c.Tabs = append(c.Tabs, widget.Button{
@@ -38,6 +41,7 @@ func (c *Popover) fillVariants(p *page.Page) {
 			Do: func() { p.Selection.ShowVariants(fault) },
 		})
 	}
+
 	c.SweepAddress = dialogs.SweepAddress("variants")
 	c.Findings = []string{texts.Get(key + ".runs"), texts.Get(key + ".paper"), texts.Get("partial.how")}
 }

@@ -42,6 +42,7 @@ func (c *Screen) addViewpointActions(p *page.Page, n *trace.Node) {
 	s := p.Side()
 	room := p.Classroom.Room()
 	value := view.ExampleValue(int(id)) // the first two tabs propose red and blue, as in "Start a duel"
+
 	add := func(name, key string, kind scenario.ActionKind, applies bool, do func(consensus.NodeID)) {
 		b := widget.Button{Name: name, Label: texts.Get(key, "node", id.String(), "value", value), Do: func() { do(id) }}
 		if !applies {
@@ -56,6 +57,7 @@ func (c *Screen) addViewpointActions(p *page.Page, n *trace.Node) {
 		b.Disabled = b.Description != ""
 		c.Acts.NodeButtons = append(c.Acts.NodeButtons, b)
 	}
+
 	_, hasTimer := s.RunningTimer(n)
 	network, power := "viewpoint.offline", "pop.crash.mine"
 	if p.Actions.IsOffline(id) {
@@ -64,6 +66,7 @@ func (c *Screen) addViewpointActions(p *page.Page, n *trace.Node) {
 	if !n.Up {
 		power = "pop.restart.mine"
 	}
+
 	if p.Requests.IsSingleDecision() {
 		canPropose := n.Up && s.Run.Quorums(s.State()).Eligible.Has(id)
 		add("request", "viewpoint.propose", scenario.Request, canPropose, func(consensus.NodeID) { p.Requests.Propose(id, value) })
@@ -77,12 +80,14 @@ func (c *Screen) addViewpointActions(p *page.Page, n *trace.Node) {
 		}
 		add("request", "pop.request", scenario.Request, n.Up, p.Requests.SendWrite)
 	}
+
 	add("offline", network, scenario.Cut, len(s.State().Nodes) > 1, p.Actions.ToggleOffline)
 	add("power", power, scenario.Crash, !s.State().Removed.Has(id), p.Actions.CrashOrRestart)
 	for _, a := range signalsFor(p, id) {
 		name := signalNames[a.Kind]
 		add(name, "pop."+name, a.Kind, workspace.CanSignal(s, a), func(consensus.NodeID) { p.Actions.Act(a) })
 	}
+
 	if s.IsLeaderless() || s.Run.Role(n.Role).IsLeader {
 		highlightFirst(c.Acts.NodeButtons, "start-over", "request")
 	} else {

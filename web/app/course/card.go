@@ -42,17 +42,21 @@ func (l *Lesson) showParts() {
 
 // announceText announces the new events and the text of the step, or the lesson's summary, to a screen reader.
 func (l *Lesson) announceText() {
-	s, from, stop := l.player.Sides[0], l.announcedEvents, texts.Get("list.stop")
+	s := l.player.Sides[0]
+	from := l.announcedEvents
+	stop := texts.Get("list.stop")
 	l.announcedEvents = s.Cursor.Events
 	if l.StepIndex == len(l.Plan.Steps) {
 		l.player.Announcement = texts.Plain(texts.Join(texts.Get("learn.end")+stop, l.Plan.Text.Summary))
 		return
 	}
+
 	speech := ""
 	hasNews := l.player.Phase() == player.Running && 0 < from && from < s.Cursor.Events // what precedes the first step only sets the scene
 	if hasNews && !l.AwaitsAnswer() && !l.ShowsBoard() {                                // the events may state what the picture hides
 		speech = narrate.Announcement(&s.Run, from, s.Cursor.Events)
 	}
+
 	text := &l.Plan.Steps[l.StepIndex].Text
 	if text.Title != "" {
 		speech = texts.Join(speech, l.Fill(text.Title)+stop)
@@ -78,11 +82,13 @@ func (l *Lesson) fillPlaceholders(text string, revealed bool) string {
 	if l.Place() == nil || revealed && isReopening {
 		return lesson.BlankPlaceholders(text)
 	}
+
 	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.stepPlaces)]
 	values := lesson.ValuesAt(&l.player.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, revealed)
 	if l.task != nil && revealed {
 		values.Now, values.Node = l.task.outcome.At, l.task.outcome.Actor
-		values.ActionCount, values.BestActionCount = l.ActionsUsed, len(steps[l.StepIndex-l.firstStep].Solution)
+		values.ActionCount = l.ActionsUsed
+		values.BestActionCount = len(steps[l.StepIndex-l.firstStep].Solution)
 	}
 	filled, _ := values.Fill(text)
 	return filled

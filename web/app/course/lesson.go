@@ -100,8 +100,11 @@ func (c *Course) EnterLesson(address string) {
 	if strings.HasPrefix(solution, lesson.StepFragment) {
 		step, solution = solution, ""
 	}
+
 	if l := c.Lesson(); l != nil && l.Name == name && l.Plan != nil {
-		l.StepIndex, l.Solution, l.HintsShown = l.findStep(step), solution, 0
+		l.StepIndex = l.findStep(step)
+		l.Solution = solution
+		l.HintsShown = 0
 		l.GoTo(l.StepIndex)
 		return
 	}
@@ -109,6 +112,7 @@ func (c *Course) EnterLesson(address string) {
 		c.BackToLesson()
 		return
 	}
+
 	l := c.newLesson(name, false /* keepsOrigin */)
 	l.Solution = solution
 	l.fetch(step)

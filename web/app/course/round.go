@@ -64,11 +64,14 @@ func (p *Practice) startTry() {
 		p.EndRound()
 		return
 	}
+
 	next, ok := p.course.Skills.Next(r.Open)
 	if !ok { // a review, or an optional case
 		next = r.Open[0]
 	}
-	r.Case, r.Answered, r.seed = next, nil, p.course.newSeed()
+	r.Case = next
+	r.Answered = nil
+	r.seed = p.course.newSeed()
 	p.await(nextProblem)
 }
 
@@ -152,8 +155,10 @@ func (p *Practice) EndRound() {
 	if !p.Topic.IsSkill {
 		p.ws.Storage.Store(practiceProgressPrefix+p.Topic.Name, progressDone)
 	}
+
 	if p.Topic.Name == lesson.CoreParts[len(lesson.CoreParts)-1] {
-		p.Topic, p.address = lesson.PracticeTopic{Name: lesson.EndingTopic}, lesson.PracticePath+"/"+lesson.EndingTopic
+		p.Topic = lesson.PracticeTopic{Name: lesson.EndingTopic}
+		p.address = lesson.PracticePath + "/" + lesson.EndingTopic
 		p.course.Platform.ShowAddress(p.address, true /* replace */)
 	}
 }

@@ -42,10 +42,13 @@ func (c *Course) ResumeCaptions() {
 // playCaptions turns the open run into a walkthrough with one step for each marker, and shows a step. It does nothing if there
 // is no such step.
 func (c *Course) playCaptions(step int) {
-	s, origin, markers := c.ws.Player.Sides[0], c.ws.Share.Origin(), c.ws.Player.Markers
+	s := c.ws.Player.Sides[0]
+	origin := c.ws.Share.Origin()
+	markers := c.ws.Player.Markers
 	if step < 0 || step >= len(markers) {
 		return
 	}
+
 	plan := &lesson.Lesson{Text: lesson.Text{Title: cmp.Or(texts.Say(c.ws.Share.Title), texts.Get("story.untitled"))}}
 	for _, m := range markers {
 		caption := cmp.Or(texts.Say(m.Caption), narrate.LastSentence(&s.Run, s.Run.CursorAt(m.At)))

@@ -121,17 +121,21 @@ func (l *Lesson) announceStep() {
 // saveProgress puts the step into the address bar and into the storage. A finished lesson stays finished, and one
 // with a skipped task resumes there.
 func (l *Lesson) saveProgress() {
-	w, address, progress := l.ws, l.Address(), strconv.Itoa(l.StepIndex+1)
+	w := l.ws
+	address := l.Address()
 	if l.Solution != "" {
 		address += "#" + lesson.Escape(l.Solution)
 	}
 	l.course.Platform.ShowAddress(address, true /* replace */)
+
+	progress := strconv.Itoa(l.StepIndex + 1)
 	if l.StepIndex == len(l.Plan.Steps) {
 		progress = progressDone
 		if step, ok := l.SkippedTask(); ok {
 			progress = strconv.Itoa(step + 1)
 		}
 	}
+
 	w.Storage.Store(storageKeyLastLesson, lessonProgressPrefix+l.Name)
 	if w.Storage.Load(lessonProgressPrefix+l.Name) != progressDone {
 		w.Storage.Store(lessonProgressPrefix+l.Name, progress)

@@ -66,7 +66,8 @@ func (l *Lesson) solutionActions() string {
 
 // Solve plays the solution in the address, or the lesson's own solution if the address has none.
 func (l *Lesson) Solve() {
-	step, start := &l.Plan.Steps[l.StepIndex], l.placeOfStep(l.StepIndex).Start
+	step := &l.Plan.Steps[l.StepIndex]
+	start := l.placeOfStep(l.StepIndex).Start
 	script := lesson.TruncateScript(l.files[step.Run+".txt"], start)
 	if l.Solution != "" {
 		script += l.solutionActions()
@@ -77,6 +78,7 @@ func (l *Lesson) Solve() {
 			}
 		}
 	}
+
 	l.AnswerRevealed, l.legs = false, nil
 	l.task.showsSolution = true
 	l.openScript(script, player.Goal{Cursor: start, Frontier: start, ComputeUntil: start + solutionLookahead, Playing: true})
@@ -84,8 +86,11 @@ func (l *Lesson) Solve() {
 
 // handleTaskOpened judges the run of the task after it was opened: at its beginning, with a solution, or after Undo.
 func (l *Lesson) handleTaskOpened(s *player.Side) {
-	l.ActionsUsed, l.AnswerRevealed, l.legs = l.usedActions(), false, nil
+	l.ActionsUsed = l.usedActions()
+	l.AnswerRevealed = false
+	l.legs = nil
 	l.task.judged, l.task.hasFailed = runExtent{}, false
+
 	awaitsMove := l.Plan.Steps[l.StepIndex].StartsPaused && l.ActionsUsed == 0
 	isLinked := l.Solution != "" && !l.player.IsPlaying()
 	l.player.SetPlaying(!isLinked && !awaitsMove)

@@ -139,6 +139,7 @@ func (c *Course) showMistake(found *workspace.FoundRun) {
 	c.ws.Opening.Found = nil
 	c.ws.FocusSide(found.Side)
 	c.ws.Player.ExtendFrontier(found.End)
+
 	text := texts.Get("own.found")
 	if broken, ok := narrate.FirstViolation(&c.ws.Side().Run); ok && found.ViolatesInvariant {
 		c.ws.Player.ExtendFrontier(broken.T)
@@ -149,9 +150,11 @@ func (c *Course) showMistake(found *workspace.FoundRun) {
 			text = texts.Join(texts.Get("own.found-stall"), texts.Get("stall."+found.StallReason))
 		}
 	}
+
 	notice := player.Notice{Text: text}
 	if found.Side == 0 { // a link holds only the run of the first side
-		notice.Label, notice.OnClick = texts.Get("own.get-link"), c.ws.ToggleShareRun
+		notice.Label = texts.Get("own.get-link")
+		notice.OnClick = c.ws.ToggleShareRun
 	}
 	c.ws.Player.Notify(notice)
 }

@@ -167,16 +167,19 @@ func (f *Figure) handleOpened(s *player.Side) {
 	f.seekTarget = nil
 	f.lastViolationPlusOne = 0
 	f.lastMarker = NoMarker
+
 	origin := f.ws.Share.Origin()
 	if origin != nil && !f.isEdited() && f.player.Goal() == nil {
 		// The author's whole run is computed at once, so that the reader can drag the scrubber.
 		f.player.Retarget(&player.Goal{Frontier: origin.LinkInfo.End, Playing: true, AtOpening: true})
 	}
+
 	if f.authorScript != "" {
 		return
 	}
 	f.authorScript, f.authorOrigin = s.Script, origin
-	f.startMoment, f.stopMoment = f.parseMoment(f.Look.T), f.parseMoment(f.Look.Until)
+	f.startMoment = f.parseMoment(f.Look.T)
+	f.stopMoment = f.parseMoment(f.Look.Until)
 	if origin != nil {
 		f.takeDefaultsFrom(origin)
 	}
@@ -231,7 +234,8 @@ func (f *Figure) showStart() {
 		f.seekTarget = f.startMoment
 	default:
 		s := f.player.Sides[0]
-		start, end := playback.FigureStart(&s.Run, f.player.Markers), f.player.Stops.FigureEnd
+		start := playback.FigureStart(&s.Run, f.player.Markers)
+		end := f.player.Stops.FigureEnd
 		if end == 0 || start.T < end {
 			f.player.ShowAt(s, start)
 		}
@@ -284,7 +288,8 @@ func (f *Figure) finishSeek(s *player.Side) {
 
 // reportMissingEvent reports that the run does not have the event of seekTarget, and ends the seek.
 func (f *Figure) reportMissingEvent(s *player.Side) {
-	sought, last := "e"+strconv.Itoa(f.seekTarget.Event), "e"+strconv.Itoa(s.Run.Len()-1)
+	sought := "e" + strconv.Itoa(f.seekTarget.Event)
+	last := "e" + strconv.Itoa(s.Run.Len()-1)
 	f.player.Fail(texts.Get("figure.no-event", "event", sought, "last", last, "time", wording.FormatTime(s.Head.Time)))
 	f.seekTarget, f.playsAfterSeek = nil, false
 }

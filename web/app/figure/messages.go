@@ -26,6 +26,8 @@ func (f *Figure) Command(name, value string) {
 		f.save()
 		return
 	}
+
+	// A seek may come before the run is open, because it then sets the moment at which the figure begins.
 	if f.player.Phase() != player.Running && name != "seek" {
 		f.sendError(texts.Get("figure.not-yet"))
 		return

@@ -195,6 +195,7 @@ func (f *Figure) ContinueFrom(t consensus.Time, playing bool) {
 	if f.opensPaused || f.seekTarget != nil {
 		return
 	}
+
 	p := f.pacer
 	if end := p.player.Stops.FigureEnd; end > p.player.T() && t >= end {
 		t, playing = end, playing && f.isLooping()
@@ -203,7 +204,8 @@ func (f *Figure) ContinueFrom(t consensus.Time, playing bool) {
 		p.player.Show(t)
 	}
 	p.player.SetPlaying(playing)
-	p.position, p.lastMarker = p.player.T(), p.player.LastMarkerBetween(f.startCursor.T, p.player.T())
+	p.position = p.player.T()
+	p.lastMarker = p.player.LastMarkerBetween(f.startCursor.T, p.player.T())
 }
 
 // CaptionMarker returns the marker whose caption is shown, or -1. While the run is paused, that is the marker at the

@@ -33,12 +33,16 @@ func (j *Job) record(worker int, request frame.Job, answer frame.Progress) {
 	if j.Report != nil {
 		j.Report.Record(request.Task, answer.Result)
 		count, total := j.Report.Progress()
-		j.Count, j.Total, j.Done = uint64(count), uint64(total), j.Report.Done()
+		j.Count, j.Total = uint64(count), uint64(total)
+		j.Done = j.Report.Done()
 		return
 	}
+
 	if len(answer.NewRows) > 0 {
 		j.Rows = answer.NewRows
 	}
+
+	// An answer has the worker's totals so far, so it replaces that worker's previous share of each sum.
 	merged, previous := answer, j.shares[worker]
 	merged.Count += j.Count - previous.Count
 	merged.WorkingRuns += j.WorkingRuns - previous.WorkingRuns
@@ -47,6 +51,7 @@ func (j *Job) record(worker int, request frame.Job, answer frame.Progress) {
 	if j.UnknownReason != "" {
 		merged.UnknownReason, merged.UnknownRun = j.UnknownReason, j.UnknownRun
 	}
+
 	hasShorterRun := j.Found.Script != "" && (answer.Found.Script == "" || answer.Found.Length > j.Found.Length)
 	if hasShorterRun && !answer.Done { // a worker that is done has finished shrinking its run; the others have not
 		merged.Found = j.Found
@@ -94,19 +99,22 @@ func (p *Pool) CanContinue(j *Job) bool { return j != nil && j == p.current }
 func (p *Pool) Start(request frame.Job) {
 	if !p.CanContinue(p.Job(request)) {
 		p.release()
-		j, ports := &Job{Job: request, shares: make([]frame.Progress, len(p.ports))}, p.ports
+		j := &Job{Job: request, shares: make([]frame.Progress, len(p.ports))}
+		ports := p.ports
 		switch j.Kind {
 		case frame.TestSuite:
 			j.Report = report.New(1)
 		case frame.ModelChecking, frame.WhatIf: // they need all visited states, or the original run, in one place
 			ports = ports[:1]
 		}
+
 		for _, port := range ports {
 			port.Restart()
 			p.workers = append(p.workers, player.NewWorker(port))
 		}
 		p.jobs[j.Kind], p.current = j, j
 	}
+
 	p.isRunning = true
 	p.keepWorkersBusy()
 }

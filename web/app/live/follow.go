@@ -197,7 +197,8 @@ func (r *Room) Step(steps int) {
 // Toggle plays or pauses. It does so for everybody if this member follows the room and is an owner. Otherwise it
 // affects this viewer alone.
 func (r *Room) Toggle() {
-	why, playing := r.WhyCannotPlay(), r.Status.State == frame.Playing
+	why := r.WhyCannotPlay()
+	playing := r.Status.State == frame.Playing
 	switch {
 	case r.player.Phase() != player.Running:
 	case r.showsPast:

@@ -280,8 +280,10 @@ func (r *Room) tickQuestions(elapsed consensus.Duration) {
 		return
 	}
 	if o, age, found := r.expiringOutcome(); found {
-		r.shownOutcome, r.shownOutcomeAge = o, age+min(elapsed, consensus.Second) // a hidden tab reports all its time at once
+		r.shownOutcome = o
+		r.shownOutcomeAge = age + min(elapsed, consensus.Second) // a hidden tab reports all its time at once
 	}
+
 	before := r.Questions.MillisLeft
 	if before == 0 {
 		return

@@ -85,10 +85,13 @@ func New(p *player.Player, storage player.Storage, id string) *Room {
 
 // loadCredentials reads the token and the key with which this tab joins. A key from an owner link is tried first.
 func (r *Room) loadCredentials() {
-	r.credential, r.Token, r.OwnerKey = offeredKey, "", r.storage.Load(offeredKeyPrefix+r.ID)
+	r.credential = offeredKey
+	r.Token = ""
+	r.OwnerKey = r.storage.Load(offeredKeyPrefix + r.ID)
 	if r.OwnerKey == "" {
 		r.credential = ownCredential
-		r.Token, r.OwnerKey = r.storage.Load(tabTokenPrefix+r.ID), findToken(r.storage, ownerKeyList, r.ID)
+		r.Token = r.storage.Load(tabTokenPrefix + r.ID)
+		r.OwnerKey = findToken(r.storage, ownerKeyList, r.ID)
 	}
 }
 
@@ -288,6 +291,7 @@ func (r *Room) handleRoom(f frame.Room) {
 	before, isFirstState := r.Status, !r.HasStatus()
 	wasOwner := r.IsOwner()
 	r.Status, r.membership = f, Synced
+
 	if wasOwner && !r.IsOwner() { // the creator has replaced the key
 		removeToken(r.storage, ownerKeyList, r.ID, r.OwnerKey)
 		r.OwnerKey = ""
@@ -298,6 +302,7 @@ func (r *Room) handleRoom(f frame.Room) {
 	}
 	r.cleanNames()
 	r.lastNode = cmp.Or(r.MyNode(), r.lastNode)
+
 	if !isFirstState && r.IsOwner() {
 		r.announceDoor(&before)
 	}
@@ -310,6 +315,7 @@ func (r *Room) handleRoom(f frame.Room) {
 	if r.Purpose == ForProjector {
 		r.optOutOfQuestions()
 	}
+
 	if f.State != before.State {
 		r.player.Announcement = r.StatusText()
 	}

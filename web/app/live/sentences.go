@@ -115,13 +115,16 @@ func describeMemberAction(run *view.Run, who, line string) string {
 	if run.Head() == nil {
 		return ""
 	}
+
 	setup := run.Setup
 	setup.Nodes = max(setup.Nodes, len(run.Head().Nodes))
 	a, err := scenario.ParseAction(line, &setup)
 	if err != nil {
 		return texts.Get(generalKey, "who", who)
 	}
-	key, command := cmp.Or(memberActionKeys[a.Kind], generalKey), ""
+
+	key := cmp.Or(memberActionKeys[a.Kind], generalKey)
+	command := ""
 	switch {
 	case a.Kind == scenario.Heal && a.Node == consensus.None:
 		key = "room.did.heal-all"

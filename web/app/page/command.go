@@ -56,8 +56,10 @@ func (p *Page) RunCommand(name string) bool {
 	command, ok := commands()[name]
 	if system, opens := strings.CutPrefix(name, "open/"); opens {
 		algorithm, preset, _ := strings.Cut(system, "/")
-		command, ok = inPlayground(func(p *Page) { p.NewRuns.OpenSystem(algorithm, preset) }), true
+		command = inPlayground(func(p *Page) { p.NewRuns.OpenSystem(algorithm, preset) })
+		ok = true
 	}
+
 	p.Popover.Close()
 	p.Opening.Command = nil
 	if ok && p.Player.Phase() == player.Running {

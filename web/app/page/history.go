@@ -103,7 +103,8 @@ func (p *Page) ShowHistoryEntry(from, to string) {
 // RestoreHistoryEntry opens the address of a history entry, or the run that was saved for it. saved is nil unless the
 // entry showed a run that no address holds.
 func (p *Page) RestoreHistoryEntry(address string, saved *workspace.Version) {
-	room, nextRoomID := p.Classroom.Room(), classroom.RoomIDOf(address)
+	room := p.Classroom.Room()
+	nextRoomID := classroom.RoomIDOf(address)
 	inRoom := room != nil
 	if inRoom && room.ID != nextRoomID {
 		offerReturn := p.Classroom.StepOut()
@@ -112,6 +113,7 @@ func (p *Page) RestoreHistoryEntry(address string, saved *workspace.Version) {
 	if inRoom && course.IsAddress(address) { // it may fail, and the run of the room cannot go on
 		p.OpenVersion(workspace.DefaultVersion())
 	}
+
 	switch {
 	case nextRoomID != "":
 		p.Classroom.EnterRoom(nextRoomID)

@@ -112,12 +112,14 @@ func (p *Page) PressKey(k Key) bool {
 		}
 		return true
 	}
+
 	if l := p.Course.Lesson(); l != nil {
 		handled := p.handleLessonKey(l, k.Name)
 		if handled || !l.HasTask() { // the keys of the playground work only in a task
 			return handled
 		}
 	}
+
 	name := k.Name
 	if name == " " {
 		name = "Space"
@@ -126,6 +128,7 @@ func (p *Page) PressKey(k Key) bool {
 		p.handleDigitKey(consensus.NodeID(name[0] - '0'))
 		return true
 	}
+
 	for _, key := range shortcuts {
 		if slices.Contains(strings.Fields(key.browserNames), name) {
 			key.run(p, k.Shift)

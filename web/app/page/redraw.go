@@ -64,25 +64,34 @@ func (p *Page) Snapshot() Snapshot {
 		panels: panelState{jobUpdates: p.jobUpdates, notices: len(p.Player.List), popoverProblem: p.Popover.Problem},
 		runs:   runState{frames: p.FrameCount},
 	}
+
 	c := &s.controls
 	for i, side := range p.Player.Sides {
 		c.scripts[i], s.runs.cursors[i], s.pointer.hover[i] = side.Script, side.Cursor, side.Hover
 		s.panels.fadingAlarms[i] = p.alarms[i].isFading()
 	}
+
+	// A change of the controls is shown at once, so they include the cursors only in a pause. While the run plays, the
+	// cursors change with every animation frame.
 	if !c.playing {
 		c.pausedAt = s.runs.cursors
 	}
+
 	if c.phase == player.Running {
 		window := p.Timeline.Window()
 		s.pointer.windowStart, s.pointer.windowSpan = window.Start, window.Span
 		c.caption = p.CaptionMarker()
 	}
+
 	if l := p.Course.Lesson(); l != nil {
-		c.lessonFailure, c.isMoving, c.isRevealed = l.Failure, l.IsMoving(), l.AnswerRevealed
+		c.lessonFailure = l.Failure
+		c.isMoving = l.IsMoving()
+		c.isRevealed = l.AnswerRevealed
 	}
 	if r := p.Classroom.Room(); r != nil {
 		c.connection, c.roomState = r.Connection, r.Status.State
-		c.secondsLeft, c.questions = r.SecondsLeft(), len(r.Questions.List)
+		c.secondsLeft = r.SecondsLeft()
+		c.questions = len(r.Questions.List)
 		c.showsQuestion = r.ShownQuestion() != nil
 		for i := range r.Questions.List {
 			if r.Questions.List[i].Open {

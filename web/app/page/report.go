@@ -164,6 +164,7 @@ func (p *Page) watchHeadline(r *report, elapsed consensus.Duration) {
 		r.watch = nil
 		return
 	}
+
 	w.age += elapsed
 	w.sinceSample += elapsed
 	w.quietFor += elapsed
@@ -173,12 +174,15 @@ func (p *Page) watchHeadline(r *report, elapsed consensus.Duration) {
 		}
 	}
 	w.lastMoment = now
+
+	// A headline counts as news only if two samples in a row have it, so that one that passes quickly is not read out.
 	if w.sinceSample < sampleInterval {
 		return
 	}
 	headline := p.spokenHeadline()
 	isLastingNews := headline == w.sampled && headline != w.before && headline != w.announced
 	w.sampled, w.sinceSample = headline, 0
+
 	switch {
 	case len(r.pending) > 0 || r.shownFor < headlineGapMin:
 	case p.hasOutcome(w):
@@ -187,7 +191,8 @@ func (p *Page) watchHeadline(r *report, elapsed consensus.Duration) {
 		}
 		r.watch = nil
 	case isLastingNews && w.interimCount < interimHeadlinesMax:
-		r.pending, w.announced = append(r.pending, headline), headline
+		r.pending = append(r.pending, headline)
+		w.announced = headline
 		w.interimCount++
 	}
 }

@@ -271,8 +271,10 @@ func (p *Player) finishOpening(s *Side, goal Goal) {
 	} else {
 		at = min(at, end)
 	}
+
 	p.ShowRun()
-	p.playing, p.isHeld = goal.Playing, !goal.Playing && (goal.Held || p.isHeld)
+	p.playing = goal.Playing
+	p.isHeld = !goal.Playing && (goal.Held || p.isHeld)
 	p.playsPastFinish = false
 	p.frontier = min(goal.Frontier, end)
 	p.Show(at)

@@ -31,13 +31,15 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	if voterCount < 2 {
 		return nil
 	}
+
 	first := max(slices.Index(voters, s.Leader()), 0)
 	hasElectedLeader := s.ElectsLeader() && s.Leader() != consensus.None
 	if down := slices.IndexFunc(voters, s.isDown); split == SplitMinority && !hasElectedLeader && down >= 0 {
 		first = down // the majority won't miss it
 	}
 	voters = slices.Concat(voters[first:], voters[:first]) // in the order of the ring, so that one wall surrounds a group
-	groupCount, firstGroupSize := 2, 0                     // a size of 0 means that all groups have the same size
+
+	groupCount, firstGroupSize := 2, 0 // a size of 0 means that all groups have the same size
 	switch split {
 	case SplitMinority:
 		firstGroupSize = s.minoritySize(voters)
@@ -49,6 +51,7 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	if groupCount > voterCount {
 		return nil
 	}
+
 	groups := make([]consensus.NodeSet, groupCount)
 	rest := consensus.FirstNodes(len(s.State().Nodes))
 	for i, id := range voters {
@@ -64,6 +67,7 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 		}
 		groups[k], rest = groups[k].Union(nodes), rest.Minus(nodes)
 	}
+
 	groups[groupCount-1] = groups[groupCount-1].Union(rest)
 	return groups
 }

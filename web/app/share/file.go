@@ -34,10 +34,13 @@ func (s *Share) Export(name string, scene view.Scene) {
 		if format.Name != name {
 			continue
 		}
-		from, until := max(0, scene.TimelineStart), min(scene.TimelineStart+scene.TimelineSpan, scene.Frontier)
+
+		from := max(0, scene.TimelineStart)
+		until := min(scene.TimelineStart+scene.TimelineSpan, scene.Frontier)
 		if scale := scene.TimelineScale; scale != nil && name == "moving" { // the folded heartbeats would exceed its limits
 			from = until - (scale.Compress(until) - scale.Compress(from))
 		}
+
 		s.ExportStatus = texts.Get("export.making")
 		s.Platform.ExportFile(s.encodeRun(s.Side()), ExportRequest{
 			Format: format.Name, FileName: format.File, MediaType: format.Type, Scene: scene,

@@ -249,6 +249,7 @@ func (s *Share) Copy(name, text string) {
 		s.afterRenewal = func() { s.copyItem(name) }
 		return
 	}
+
 	copyText := s.Platform.Copy
 	if name == "qr" {
 		copyText = s.Platform.CopyQRCode
@@ -258,7 +259,8 @@ func (s *Share) Copy(name, text string) {
 			s.CopiedItem, s.CopyError = name, ""
 			s.player.Announcement = texts.Get("share.copied")
 		} else {
-			s.CopiedItem, s.CopyError = "", texts.Get("share.not-copied")
+			s.CopiedItem = ""
+			s.CopyError = texts.Get("share.not-copied")
 			s.player.Announcement = ""
 		}
 	})

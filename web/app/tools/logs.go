@@ -133,7 +133,8 @@ func (e *LogEditor) Edit(column int, text string) {
 	if column < logtable.FirstEntryColumn {
 		row.Cells[column] = text
 	} else if entries := logtable.SplitEntries(text, e.Checked.HasSlots); len(entries) <= logtable.EntriesMax {
-		row.Cells, e.LogText = append(row.Cells[:column], entries...), text
+		row.Cells = append(row.Cells[:column], entries...)
+		e.LogText = text
 	} else {
 		e.version++ // an answer that is on its way would erase the message
 		e.Problem = texts.Get("initial.too-long", "n", strconv.Itoa(logtable.EntriesMax))
@@ -187,7 +188,9 @@ func (e *LogEditor) Play(script string) { e.open(script, &player.Goal{Playing: t
 
 // open closes the dialog, and opens a script beside its logs.
 func (e *LogEditor) open(script string, goal *player.Goal) {
-	e.Open, e.editedFor, e.played = false, e.ws.Side().Algorithm(), script
+	e.Open = false
+	e.editedFor = e.ws.Side().Algorithm()
+	e.played = script
 	e.ws.OpenTextAt(script, goal)
 	e.ws.ShowTab(workspace.TabLogs)
 }
@@ -197,27 +200,33 @@ func (e *LogEditor) check(ifRunnable func()) {
 	if e.ws.Player.Phase() != player.Running {
 		return
 	}
+
 	s := e.ws.Side()
-	if e.editedFor = ""; e.Rows != nil {
+	e.editedFor = ""
+	if e.Rows != nil {
 		e.editedFor = s.Algorithm()
 	}
 	e.version++
+
 	// The run of a verdict has its own network and timers, which must not replace the visitor's.
 	setup := s.Setup()
 	setup.Disks = nil
 	if isVerdict := strings.Contains(e.played, setup.Text()+"for "); !isVerdict { // its duration follows its settings
 		e.setup = setup.Text()
 	}
+
 	version, rows := e.version, slices.Clone(e.Rows)
 	if s.Run.Protocol.Proposer(1) != consensus.None { // terms name their owner
 		for i := range rows {
 			rows[i] = rows[i].WithProposers()
 		}
 	}
+
 	player.Ask(s, frame.CheckLogs{Setup: e.setup, Rows: rows, AfterEvents: uint32(s.Cursor.Events)}, func(checked frame.LogsChecked) {
 		if !e.Open || version != e.version {
 			return
 		}
+
 		e.Checked, e.Problem, e.Refusal = checked, "", ""
 		e.loadHomework()
 		if e.Rows == nil {

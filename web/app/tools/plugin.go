@@ -150,11 +150,13 @@ func (d *EngineDialog) RunOtherFile() {
 // request is sent again. Otherwise the dialog asks for the file.
 func (d *EngineDialog) findFile(s *player.Side, refused frame.Refused, request player.Request) {
 	w := d.ws
-	digest, searchedDigest := scenario.FileDigestOf(refused.Script), &w.Opening.SearchedDigests[s.Number]
+	digest := scenario.FileDigestOf(refused.Script)
+	searchedDigest := &w.Opening.SearchedDigests[s.Number]
 	if *searchedDigest == digest {
 		d.askForFile(refused, request)
 		return
 	}
+
 	*searchedDigest = digest
 	d.Platform.FindEngine(digest, func(name string) {
 		hasOpenedAnotherRun := *searchedDigest != digest || s.IsBusy() || w.Player.Phase() == player.Running

@@ -63,7 +63,8 @@ func (e *ScriptEditor) Edit(text string) {
 // Restore brings back EarlierText. If the visitor has typed the present text too, the two change places.
 func (e *ScriptEditor) Restore() {
 	earlier := e.EarlierText
-	e.EarlierText, e.Problem = e.ws.Storage.Load(storageKeyTyped), ""
+	e.EarlierText = e.ws.Storage.Load(storageKeyTyped)
+	e.Problem = ""
 	e.Warnings = nil
 	e.Edit(earlier)
 }

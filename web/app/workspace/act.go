@@ -65,7 +65,8 @@ func (ac *Actions) recordHasActed() {
 // ActLine is like Act, but takes the action as a line of a script without a time: "crash n3".
 func (ac *Actions) ActLine(text string) {
 	ac.ws.ApplyAct(Act{Command: func(s *player.Side) frame.Frame {
-		line, setup := frame.ActLine{At: s.Cursor.T, Text: text[:min(len(text), frame.TextMax)]}, s.Run.Setup
+		line := frame.ActLine{At: s.Cursor.T, Text: text[:min(len(text), frame.TextMax)]}
+		setup := s.Run.Setup
 		setup.Nodes = len(s.State().Nodes)
 		if a, err := line.Action(&setup, s.Run.Protocol); s != ac.ws.Side() && (err != nil || a.Kind.IsAlgorithmSpecific()) {
 			return nil

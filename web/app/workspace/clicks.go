@@ -122,7 +122,8 @@ func (w *Workspace) ApplyAct(a Act) { w.InTurn(func() { w.Mode.ApplyAct(a) }) }
 // HandOver calls move, which begins to move the open run into a room or back. Unlike when another run is opened, the undo
 // history and the waiting requests and clicks stay. The handover ends when the visitor can edit the run again.
 func (w *Workspace) HandOver(move func()) {
-	restoreHistory, clicks := w.History.Checkpoint(), w.clicks.waiting
+	restoreHistory := w.History.Checkpoint()
+	clicks := w.clicks.waiting
 	move()
 	restoreHistory()
 	w.clicks.waiting, w.Opening.IsHandover = clicks, true

@@ -43,7 +43,8 @@ func (w *Workspace) setSideTitles() {
 // differingOptions returns the labels of the options that are on at the start of only one of two sides.
 func differingOptions(a, b *player.Side) (onlyA, onlyB []string) {
 	for i, option := range a.Run.Protocol.Options {
-		valueA, valueB := a.Run.Option(a.Run.State(0), i), b.Run.Option(b.Run.State(0), i)
+		valueA := a.Run.Option(a.Run.State(0), i)
+		valueB := b.Run.Option(b.Run.State(0), i)
 		switch isSwitch := option.Unit == "on"; {
 		case isSwitch && valueA > valueB:
 			onlyA = append(onlyA, option.Label)
@@ -159,13 +160,16 @@ func (w *Workspace) SetSecondAlgorithm(name string) {
 // openSecondRun compares the run that is shown with another algorithm, at the same moment. Algorithms are compared by how they
 // answer clients, so it starts the built-in load on both sides, unless the run is an author's or has a load already.
 func (w *Workspace) openSecondRun(algorithm string) {
-	s, goal := w.Side(), w.Player.CurrentGoal(w.Player.IsPlaying())
+	s := w.Side()
+	goal := w.Player.CurrentGoal(w.Player.IsPlaying())
 	if len(s.State().Clients) == 0 || len(w.Player.Markers) > 0 || w.Share.Origin() != nil || s.Parameter(scenario.Pace) > 0 {
 		w.compareWith(w.ScriptForComparison(s, algorithm), goal)
 		return
 	}
+
 	w.Storage.Store(storageKeyAddedLoad, "yes")
 	load := []scenario.Action{{Kind: scenario.SetParameter, Parameter: scenario.Pace, Value: comparisonPace}}
+
 	// No other algorithm understands the proposals of a single decision, and its options don't suit a load, so both start over.
 	if w.Requests.IsSingleDecision() && (len(s.Run.Index.Requests) > 0 || len(s.Run.Setup.Options) > 0) && !hasByzantineNodes(s) {
 		w.Storage.Store(storageKeySetAside, s.Script)
@@ -174,6 +178,7 @@ func (w *Workspace) openSecondRun(algorithm string) {
 		w.ReplaceRuns([]string{script, scenario.Edit(script, func(other *scenario.Script) { other.ConvertTo(algorithm) })}, nil)
 		return
 	}
+
 	if w.Player.IsFinished() && !w.Player.IsHeld() { // the load gives it more to show
 		goal.Playing = true
 	}
@@ -196,7 +201,9 @@ func (w *Workspace) leaveComparison() {
 		w.endComparison()
 		return
 	}
-	first, goal := w.Player.Sides[0], w.Player.CurrentGoal(w.Player.IsPlaying())
+
+	first := w.Player.Sides[0]
+	goal := w.Player.CurrentGoal(w.Player.IsPlaying())
 	text := w.Storage.Load(storageKeySetAside)
 	if text == "" || scenario.EngineOf(text) != first.Algorithm() {
 		text = scenario.Edit(first.Script, func(script *scenario.Script) {

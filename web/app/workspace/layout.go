@@ -147,8 +147,10 @@ func (l *Layout) SetTheme(theme string) {
 // ShowFigureParts shows the parts in a comma-separated list, and folds the others away.
 func (l *Layout) ShowFigureParts(list string) {
 	shows := func(part string) bool { return slices.Contains(strings.Split(list, ","), part) }
-	l.Fold.Logs, l.Fold.Timeline = !shows("logs"), !shows("timeline")
+	l.Fold.Logs = !shows("logs")
+	l.Fold.Timeline = !shows("timeline")
 	l.Fold.Panels = !shows("feed") && !shows("inspector") && !shows("pseudocode")
+
 	switch {
 	case shows("inspector"):
 		l.Tab = TabInspect

@@ -75,9 +75,11 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 		}
 		return
 	}
+
 	w.Opening.Origin = nil
 	w.Share.RecordLink(origin, linked)
 	w.Player.OpeningEventsMax = linkEventsMax
+
 	if w.Player.Goal() == nil {
 		w.Player.SetPlaying(false) // the visitor may have held the previous run, but not this one
 		if !w.Traits().IsFigure {  // a figure decides its first moment itself
@@ -86,6 +88,7 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 			})
 		}
 	}
+
 	views := strings.Join(linked.View, ",")
 	_, stage := scenario.SplitViews(views)
 	w.ChosenStage = cmp.Or(origin.StageBeforeReload, stage)
@@ -93,6 +96,7 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 	if views != "" && !onlyReplacesRing {
 		w.ShowFigureParts(views)
 	}
+
 	switch {
 	case w.Traits().IsFigure: // a figure shows what its author has chosen, and no walkthrough
 	case namesFoundRun(origin.Address):

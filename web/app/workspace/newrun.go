@@ -127,6 +127,7 @@ func (nr *NewRuns) ChooseAlgorithm(name string) {
 		nr.ws.Opening.Choice = func() { nr.ChooseAlgorithm(name) }
 		return
 	}
+
 	firstSide := nr.ws.Player.Sides[0]
 	oldAlgorithm := firstSide.Algorithm()
 	if !firstSide.HasRun() || name == oldAlgorithm || !nr.ws.Player.Offers(name) {
@@ -136,13 +137,19 @@ func (nr *NewRuns) ChooseAlgorithm(name string) {
 	if !nr.checkFits(name, machine) || nr.ws.Player.IsComparing() && (!nr.ws.checkComparable(name) || !nr.ws.checkComparable(oldAlgorithm)) {
 		return
 	}
-	seed, byzantineNodes := nr.newSeed(), view.ByzantineNodes(firstSide.State())
+
+	seed := nr.newSeed()
+	byzantineNodes := view.ByzantineNodes(firstSide.State())
+
+	// Parley cannot make a plugin lie.
 	if _, file := scenario.SplitAlgorithm(name); file != 0 {
 		byzantineNodes = noByzantineNodes
 	}
+
 	if nr.ws.Platform != nil && nr.ws.Traits().CanSimulate {
 		nr.ws.Platform.ShowAddress("", NewHistoryEntry) // Back returns to the previous algorithm
 	}
+
 	nr.beginRuns(byzantineNodes, func(s *player.Side) string {
 		algorithm := s.Algorithm()
 		switch {

@@ -23,7 +23,9 @@ func (ac *Actions) Operate(operations ...consensus.Operation) {
 func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
 	s := ac.ws.Side()
 	menu.clearRefusal()
-	nodesBefore, scripts := len(s.State().Nodes), ac.ws.Scripts()
+	nodesBefore := len(s.State().Nodes)
+	scripts := ac.ws.Scripts()
+
 	act := Act{OnRefusal: func(why string) {
 		if menu.Problem != "" { // later refusals follow from the first
 			return
@@ -35,11 +37,14 @@ func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
 				ac.ws.Player.Fail(why)
 			}
 		}
+
+		// Nodes that were added only for the refused operation must not stay in the run.
 		addedNodes := s.Run.NodesAfter(s.Run.Len()) > nodesBefore && !slices.Equal(scripts, ac.ws.Scripts())
 		if !addedNodes || !ac.ws.History.CanUndo() {
 			show()
 			return
 		}
+
 		selected := s.Selected // reopening the run clears it, but a node's menu needs it
 		ac.ws.History.revert()
 		ac.ws.Opening.Then = func() {
@@ -47,6 +52,8 @@ func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
 			show()
 		}
 	}}
+
+	// An operation may name a node that does not exist yet. Nodes are numbered without gaps, so all up to it are added first.
 	nodeCount := consensus.NodeID(len(s.State().Nodes))
 	for _, o := range operations {
 		for ; nodeCount < o.Node; nodeCount++ {
@@ -80,8 +87,11 @@ func (ac *Actions) SpareNode() consensus.NodeID {
 // VoterChanges returns the operations that change the voters to the nodes chosen in the menu.
 func (ac *Actions) VoterChanges() (operations []consensus.Operation) {
 	run := &ac.ws.Side().Run
-	members, chosen := run.Members(ac.ws.Side().State()), ac.ws.Popover.ChosenNodes
-	added, removed := chosen.Minus(members.Voters), members.Voters.Minus(chosen)
+	members := run.Members(ac.ws.Side().State())
+	chosen := ac.ws.Popover.ChosenNodes
+	added := chosen.Minus(members.Voters)
+	removed := members.Voters.Minus(chosen)
+
 	for _, id := range added.Union(removed).Members() {
 		newKind := consensus.NonMember
 		if chosen.Has(id) {

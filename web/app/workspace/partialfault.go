@@ -13,7 +13,8 @@ const (
 
 // partialCuts returns the actions that cut the links for a fault on a side, or nil if the fault is not possible there.
 func partialCuts(s *player.Side, fault scenario.PartialFault) []scenario.Action {
-	voters, leader := s.Run.Quorums(s.State()).Voters(), s.Leader()
+	voters := s.Run.Quorums(s.State()).Voters()
+	leader := s.Leader()
 	if !voters.Has(leader) || voters.Len() < partialVotersMin || s.IsLeaderless() {
 		return nil
 	}

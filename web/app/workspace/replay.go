@@ -95,10 +95,12 @@ func isSetting(a scenario.Action) bool { return a.Kind == scenario.SetOption || 
 func isInForce(run *view.Run, actions []scenario.Action, a scenario.Action) bool {
 	current := scenario.Action{Kind: scenario.SwitchOn, Text: a.Text}
 	if a.Kind == scenario.SetOption {
-		current.Kind, current.Value = scenario.SetOption, run.Setup.OptionValue(run.Protocol, a.Text)
+		current.Kind = scenario.SetOption
+		current.Value = run.Setup.OptionValue(run.Protocol, a.Text)
 	} else if slices.Contains(run.Setup.RulesOff, a.Text) {
 		current.Kind = scenario.SwitchOff
 	}
+
 	for _, earlier := range actions {
 		if isSetting(earlier) && earlier.Text == a.Text {
 			current = earlier
@@ -113,7 +115,8 @@ func addedSettings(earlier, script string) []scenario.Action {
 	if earlier == script || setupOf(earlier) != setupOf(script) {
 		return nil
 	}
-	old, added := scenario.ActionsOf(earlier), scenario.ActionsOf(script)
+	old := scenario.ActionsOf(earlier)
+	added := scenario.ActionsOf(script)
 	for len(old) > 0 && len(added) > 0 && old[0].String() == added[0].String() {
 		old, added = old[1:], added[1:]
 	}
@@ -203,12 +206,14 @@ func (r *Replay) trackOutcome() {
 	if state == nil || runPlayer.Phase() != player.Running {
 		return
 	}
+
 	s := runPlayer.Sides[state.side]
 	violation, hasViolation := narrate.FirstViolation(&s.Run)
 	runPlayer.Stops.Replay = state.restAt
 	if hasViolation {
 		runPlayer.Stops.Replay = cmp.Or(state.restAt, violation.T)
 	}
+
 	// A room ignores the player's stops. It is ahead of the cursor, by far if this tab has stalled, so the cursor returns.
 	if stop := runPlayer.Stops.Replay; !r.ws.Traits().CanSimulate && stop > 0 && runPlayer.T() >= stop {
 		r.ws.Pause()
@@ -216,6 +221,7 @@ func (r *Replay) trackOutcome() {
 		r.ws.JumpTo(stop)
 		return
 	}
+
 	isAtViolation := hasViolation && runPlayer.T() >= violation.T
 	switch {
 	case !state.outcomeAnnounced && (hasViolation || s.Run.AllResponsesChecked()):

@@ -104,8 +104,10 @@ func (r *Requests) runningProposers() consensus.NodeSet {
 func (r *Requests) SuggestedProposer() consensus.NodeID {
 	s, uninformed := r.ws.Side(), r.UninformedProposers()
 	proposing := s.State().NodesWhere(func(n *trace.Node) bool { return s.Run.Role(n.Role).CollectsVotes })
+
 	// The last request may not have reached its node yet, so each request starts one node further.
-	first, count := s.RequestCount()+r.ws.Traits().MemberIndex, len(s.State().Nodes)
+	first := s.RequestCount() + r.ws.Traits().MemberIndex
+	count := len(s.State().Nodes)
 	for _, candidates := range []consensus.NodeSet{uninformed.Minus(proposing), uninformed, r.runningProposers()} {
 		for i := range count {
 			if id := consensus.NodeID((first+i)%count + 1); candidates.Has(id) {
@@ -180,12 +182,15 @@ func (r *Requests) Field() *forms.Field {
 // Submit sends the text of Field to Popover.Node, or shows its problem. A value is sent by any idle client, and a command
 // by the selected one, which queues it if it is busy.
 func (r *Requests) Submit() {
-	s, field, menu := r.ws.Side(), r.Field(), r.ws.Popover
+	s := r.ws.Side()
+	field := r.Field()
+	menu := r.ws.Popover
 	command := strings.TrimSpace(field.Text)
 	if command == "" {
 		field.Problem = texts.Get("send.empty")
 		return
 	}
+
 	if menu.Kind == PopoverProposal {
 		command = s.Run.Proposal(command)
 	}
@@ -193,6 +198,7 @@ func (r *Requests) Submit() {
 	if field.Problem = forms.CommandProblem(&s.Run, command); field.Problem != "" {
 		return
 	}
+
 	switch menu.Kind {
 	case PopoverProposal:
 		r.ws.Popover.Close()
@@ -235,7 +241,8 @@ func (r *Requests) NextClient() consensus.NodeID {
 // idleClient returns a client that is idle on all these sides, or None. Each member of a room begins the search at
 // another client, because simultaneous requests would queue at a shared one.
 func (r *Requests) idleClient(sides ...*player.Side) consensus.NodeID {
-	first, count := r.ws.Traits().MemberIndex, len(sides[0].State().Clients)
+	first := r.ws.Traits().MemberIndex
+	count := len(sides[0].State().Clients)
 	for offset := range count {
 		i := (first + offset) % count
 		if !slices.ContainsFunc(sides, func(s *player.Side) bool { return !s.IsClientIdle(i) }) {

@@ -59,11 +59,13 @@ func (w *Workspace) showNamedByLink() {
 	if origin := w.Share.Origin(); origin != nil && !origin.IsFile && !w.Share.IsRunChanged() && !w.Traits().IsFigure {
 		_, w.NamedByLink, _ = strings.Cut(origin.Address, showParameter)
 	}
+
 	run := &w.Side().Run
 	if id, ok := run.Protocol.Rule(w.NamedByLink); ok {
 		w.Rules.OpenRule = id
 		w.ShowTab(TabRules)
 	} else if run.OptionIndex(w.NamedByLink) >= 0 {
-		w.Tab, w.Selection.ExplainedKey = TabParameters, "option-"+w.NamedByLink
+		w.Tab = TabParameters
+		w.Selection.ExplainedKey = "option-" + w.NamedByLink
 	}
 }

@@ -40,7 +40,8 @@ func (w *Workspace) ShowSource(rule consensus.RuleNumber) {
 
 // ChosenSource returns the rule and the event that the visitor has chosen at this moment of the run, or 0 and -1.
 func (w *Workspace) ChosenSource() (rule consensus.RuleNumber, event int) {
-	if c, s := w.Rules.source, w.Side(); c.side == s.Number && c.cursor == s.Cursor {
+	c := w.Rules.source
+	if s := w.Side(); c.side == s.Number && c.cursor == s.Cursor {
 		return c.rule, c.event
 	}
 	return 0, -1

@@ -67,7 +67,8 @@ func (h *History) NoteAction(at consensus.Time) {
 	h.ws.Replay.cancel()
 	h.SaveUndoPoint()
 	v := &h.undoStack[len(h.undoStack)-1] // the cursor of a hidden tab stands still
-	v.Goal, v.Events = &player.Goal{Cursor: at, Frontier: at}, h.ws.Side().Run.Len()
+	v.Goal = &player.Goal{Cursor: at, Frontier: at}
+	v.Events = h.ws.Side().Run.Len()
 }
 
 // NoteRevision is called before the run is replaced with a script from another tab. If that tab has returned to a version
@@ -120,7 +121,9 @@ func (h *History) Encode() string { return encodeStack(h.undoStack) + "\f" + enc
 // Decode replaces the history with one that Encode returned. It skips malformed versions.
 func (h *History) Decode(text string) {
 	undo, redo, _ := strings.Cut(text, "\f")
-	h.undoStack, h.redoStack, h.branch = decodeStack(undo), decodeStack(redo), branchID{}
+	h.undoStack = decodeStack(undo)
+	h.redoStack = decodeStack(redo)
+	h.branch = branchID{}
 }
 
 // encodeStack returns a line for each version.

@@ -34,11 +34,14 @@ func (h *History) Clear() { h.undoStack, h.redoStack, h.branch = nil, nil, branc
 // Checkpoint returns a function that puts the history back as it is now. A copy of the History would not do, because later
 // actions change its stacks and branches in place.
 func (h *History) Checkpoint() (restore func()) {
-	undo, redo, branch := slices.Clone(h.undoStack), slices.Clone(h.redoStack), h.branch
+	undo := slices.Clone(h.undoStack)
+	redo := slices.Clone(h.redoStack)
+	branch := h.branch
 	var tips []Version
 	if branch.tips != nil {
 		tips = slices.Clone(*branch.tips)
 	}
+
 	return func() {
 		h.undoStack, h.redoStack, h.branch = undo, redo, branch
 		if branch.tips != nil {
@@ -137,7 +140,8 @@ func (h *History) shownVersion() Version {
 	}
 	v := h.ws.ShownVersion()
 	v.Goal.Playing, v.Goal.Held = false, false
-	v.branch, v.lastAction = h.branch, narrate.DescribeLastAction(&h.ws.Player.Sides[0].Run, h.ws.Player.End())
+	v.branch = h.branch
+	v.lastAction = narrate.DescribeLastAction(&h.ws.Player.Sides[0].Run, h.ws.Player.End())
 	return v
 }
 

@@ -128,12 +128,15 @@ func (w *Workspace) HandleRunFrame(s *player.Side, f frame.Frame, request player
 		w.Publish(PluginMissing{s, refused, request})
 		return
 	}
+
+	// The undo point was saved before the action was sent. After a refusal, it may have nothing to undo.
 	if _, isAction := request.Command.(frame.ActLine); isAction && isRefused {
 		w.History.dropUnchanged()
 	}
 	if request.Dispatch(f) {
 		return
 	}
+
 	switch f := f.(type) {
 	case frame.Refused:
 		w.Player.Fail(w.Player.WithSideTitle(s, texts.Sentence(f.Why)))

@@ -27,8 +27,11 @@ func New(element js.Value, onEvent func(eventType string, runHandlers func())) (
 	if r.buildEnv, err = vugu.NewBuildEnv(r.eventEnv); err != nil {
 		return nil, err
 	}
+
 	r.applyChanges = js.Global().Call("parleyDOM", element, callback.Func(func(args []js.Value) {
-		nodeID, e, currentTarget := args[0].Int(), args[1], args[2]
+		nodeID := args[0].Int()
+		e := args[1]
+		currentTarget := args[2]
 		eventType := e.Get("type").String()
 		if eventType == "submit" {
 			e.Call("preventDefault") // the browser would load another page

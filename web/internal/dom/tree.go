@@ -107,10 +107,12 @@ func (t *Tree) updateChildren(parent *node, want []wantedNode) {
 			t.forgetNode(n)
 		}
 	}
+
 	children := parent.children[:0]
 	if len(want) > cap(children) {
 		children = make([]*node, 0, len(want))
 	}
+
 	previousID, maxOldIndex := 0, -1
 	for i, w := range want {
 		n := reusable[i]
@@ -124,11 +126,14 @@ func (t *Tree) updateChildren(parent *node, want []wantedNode) {
 		if !isInPlace {
 			t.addChange("place", n.id, parent.id, previousID)
 		}
+
 		n.siblingIndex = i
 		n.isReused = false
 		previousID = n.id
 		children = append(children, n)
 	}
+
+	// The reused array must not keep removed nodes alive.
 	clear(children[len(children):cap(children)])
 	parent.children = children
 }

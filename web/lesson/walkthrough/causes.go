@@ -167,7 +167,8 @@ func voteOf(run *view.Run, event int) (c candidate, ok bool) {
 func explainVoteByLogs(run *view.Run, event int) string {
 	e, st := run.Event(event), run.State(event)
 	voter, candidateNode := st.Node(e.Node), st.Node(e.Peer)
-	voterTerm, candidateTerm := voter.At(voter.LastIndex()).Term, candidateNode.At(candidateNode.LastIndex()).Term
+	voterTerm := voter.At(voter.LastIndex()).Term
+	candidateTerm := candidateNode.At(candidateNode.LastIndex()).Term
 	if voterTerm == 0 || voterTerm >= candidateTerm {
 		return ""
 	}
@@ -198,13 +199,18 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 	if entries, areNamed := run.Index.Conflicts[outcome.Violation.Event]; areNamed && shape.Of(run).Traits().HasChoices {
 		return describeReplacement(run, &outcome.Violation, entries[0])
 	}
-	index, st := outcome.Violation.Index, run.State(outcome.End.Events)
-	node, peer := st.Node(outcome.Violation.Nodes[0]), st.Node(outcome.Violation.Nodes[1])
+
+	index := outcome.Violation.Index
+	st := run.State(outcome.End.Events)
+	node := st.Node(outcome.Violation.Nodes[0])
+	peer := st.Node(outcome.Violation.Nodes[1])
 	hasEntry := func(n *trace.Node) bool { return n != nil && n.At(index).HasEntry }
 	if index == 0 || !hasEntry(node) || !hasEntry(peer) {
 		return ""
 	}
-	nodeCommand, peerCommand := describeEntry(run, node.At(index)), describeEntry(run, peer.At(index))
+
+	nodeCommand := describeEntry(run, node.At(index))
+	peerCommand := describeEntry(run, peer.At(index))
 	if nodeCommand == peerCommand {
 		return ""
 	}

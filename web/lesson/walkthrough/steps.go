@@ -142,32 +142,41 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 	from, end := coveredRange(run, outcome)
 	lines := narrate.Feed(run, end, narrate.FeedQuery{LinesBefore: feedLinesMax, SeparatesNodes: true})
 	relevantAnswers := selectAnswers(run, outcome, lines)
-	decisive, elected := decisiveSkippedChecks(run, outcome), electedCandidates(run, outcome)
+	decisive := decisiveSkippedChecks(run, outcome)
+	elected := electedCandidates(run, outcome)
+
 	for _, line := range lines {
 		reachesViolation := outcome.violatesInvariant() && line.Event >= outcome.Violation.Event
 		if line.T <= from || reachesViolation || run.Event(line.Event).Kind == trace.Violation { // see withPrecursor
 			continue
 		}
+
 		title, weight := titleOf(run, line, withAttempts, decisive[line.Event])
 		if forgotten := describeForgotten(run, line.Event); forgotten != "" {
-			line.Text, weight = run.Lang.Join(line.Text, forgotten), weightForgotten
+			line.Text = run.Lang.Join(line.Text, forgotten)
+			weight = weightForgotten
 		}
+
 		mixedQuorum := describeMixedQuorum(run, line.Event)
 		switch c, isVote := voteOf(run, line.Event); {
 		case weight > 0: // the line has a title already
 		case run.Event(line.Event).Kind == trace.Boot: // the start of the run explains nothing
 			continue
 		case mixedQuorum != "":
-			line.Text, title, weight = mixedQuorum, run.Lang.Get("story.missing"), weightSkippedCheck
+			line.Text = mixedQuorum
+			title = run.Lang.Get("story.missing")
+			weight = weightSkippedCheck
 		case isVote && elected[c]:
 			line.Text = run.Lang.Join(line.Text, explainVoteByLogs(run, line.Event))
 			voter := run.Event(line.Event).Node
-			title, weight = run.Lang.Get("story.votes", "node", voter.String(), "peer", c.node.String()), weightVote
+			title = run.Lang.Get("story.votes", "node", voter.String(), "peer", c.node.String())
+			weight = weightVote
 		case relevantAnswers[line.Event], sendsWronglyAnswered(run, outcome, line.Event), isAboutLogs(run, outcome) && changesLog(run, line.Event):
 			title, weight = minorTitle(run, line.Event), weightMinor
 		default:
 			continue
 		}
+
 		if entry := findBeforeRule(run, line.Event, trace.Entry); entry >= 0 && run.HidesSlots() && !decisive[line.Event] {
 			line.Text = narrate.Sentence(run, entry) // unlike the rule's sentence, this one names the value
 		}

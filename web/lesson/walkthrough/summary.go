@@ -27,6 +27,8 @@ func Summary(run *view.Run, end view.Cursor, limit int) (lines []SummaryLine, om
 	if isViolated {
 		causes = decisiveSkippedChecks(run, &Outcome{End: run.CursorAfter(violation.Event + 1), Violation: violation})
 	}
+
+	// Feed limits the lines of one call, so the run is read backward, a page at a time.
 	for at := end; ; {
 		page := narrate.Feed(run, at, narrate.FeedQuery{LinesBefore: feedLinesMax})
 		for _, l := range page {
@@ -46,6 +48,8 @@ func Summary(run *view.Run, end view.Cursor, limit int) (lines []SummaryLine, om
 	}
 	inOrder := func(a, b SummaryLine) int { return a.Event - b.Event }
 	slices.SortFunc(lines, inOrder)
+
+	// The rule that says why a node aborts gets the score of the abort, because the abort makes little sense without it.
 	for i := range lines {
 		lines[i].score = importance(run, &lines[i])
 		reason := narrate.AbortReason(run, lines[i].Event)

@@ -37,12 +37,14 @@ func (c *Board) follow(q *Question, st *trace.State) {
 		case role.CollectsVotes:
 			row.State = "candidate"
 		}
+
 		if q.Problem.Kind == problem.Election { // the winner would add to the logs that explain the votes
 			continue
 		}
 		if !q.Problem.Kind.IsPaxos() { // Raft deletes entries
 			row.Cells = nil
 		}
+
 		c.Number(len(run.Head().Nodes[i].Log)) // so that cells keep their size while logs grow
 		for k, held := range n.Log {
 			if !held.HasEntry {

@@ -42,12 +42,14 @@ const (
 
 // newHistory draws the operations. states has the bar.state of each; the first lanes clients get a line even if idle.
 func newHistory(q *Question, states map[int]string, lanes int) *History {
-	ops, f := q.Problem.Ops, cmp.Or(q.Finding, &problem.Finding{})
+	ops := q.Problem.Ops
+	f := cmp.Or(q.Finding, &problem.Finding{})
 	x := timeAxis(ops)
 	points := linearizationPoints(ops, f.Order, x)
 	percent := func(units int) string {
 		return strconv.FormatFloat(100*float64(units)/float64(max(axisMin, x[len(x)-1]+eventGap/2)), 'f', 1, 64) + "%"
 	}
+
 	bars := map[consensus.NodeID][]bar{}
 	for i, op := range ops {
 		b := bar{
@@ -57,10 +59,12 @@ func newHistory(q *Question, states map[int]string, lanes int) *History {
 		}
 		b.isChanged = q.Twin != nil && q.Move == nil && !slices.Contains(q.Twin.Ops, op)
 		if op.IsWrite {
-			b.label, b.kind = T("board.write", "value", op.Value), "write"
+			b.label = T("board.write", "value", op.Value)
+			b.kind = "write"
 		} else if i == q.Problem.Asked {
 			b.kind = "asked"
 		}
+
 		details := []string{T("board.span", "start", itoa(op.Start), "end", itoa(op.End))}
 		if b.state = states[i]; b.state != "" {
 			details = append(details, T("board.op."+b.state))
@@ -69,10 +73,12 @@ func newHistory(q *Question, states map[int]string, lanes int) *History {
 			b.pointStyle = "left:" + percent(points[b.step-1]) + ";--step:" + itoa(b.step)
 			details = append(details, T("board.step", "step", itoa(b.step)))
 		}
+
 		spoken := strings.Replace(b.label, "?", T("board.question-mark"), 1) // screen readers skip punctuation
 		b.description = texts.Clauses(spoken, details...)
 		bars[op.Client] = append(bars[op.Client], b)
 	}
+
 	c := &History{initial: T("board.initially", "value", problem.InitialValue)}
 	for id := consensus.Client(1); id.IsClient(); id++ {
 		if bars[id] != nil || int(id-consensus.Client(1)) < lanes {
@@ -106,12 +112,14 @@ func timeAxis(ops []problem.Op) []int {
 // they fit, and puts each halfway between its earliest and its latest position.
 func linearizationPoints(ops []problem.Op, order []uint32, x []int) []int {
 	points := make([]int, len(order))
-	for gap, fits := 2*eventGap, false; gap > 0 && !fits; gap-- {
+	fits := false
+	for gap := 2 * eventGap; gap > 0 && !fits; gap-- {
 		earliest, latest := -gap, x[len(x)-1]+gap
 		for step, i := range order {
 			earliest = max(earliest+gap, x[ops[i].Start]+gap/2)
 			points[step] = earliest
 		}
+
 		fits = true
 		for step, i := range slices.Backward(order) {
 			latest = min(latest-gap, x[ops[i].End]-gap/2)

@@ -20,9 +20,12 @@ func ForLesson(s *view.Scene, act func(line string)) *Board {
 	if s.Run.Protocol.SlotCommand != "" {
 		return acceptorsOf(s, act)
 	}
-	c, st := &Board{ID: "board", History: historyOf(s)}, s.Run.State(s.Cursor.Events)
+
+	c := &Board{ID: "board", History: historyOf(s)}
+	st := s.Run.State(s.Cursor.Events)
 	for i := 0; s.IsPlayable && i < min(len(st.Nodes), len(st.Clients)-1); i++ {
-		client, node := consensus.Client(i+2).String(), st.Nodes[i].ID.String() // C1 is left to write
+		client := consensus.Client(i + 2).String() // C1 is left to write
+		node := st.Nodes[i].ID.String()
 		label := T("board.reads-from", "client", client, "node", node)
 		read := func(int) { act(strings.ToLower("request " + client + " via " + node + ": get x")) }
 		c.Chips = append(c.Chips, Cell{Value: label, Target: &Target{Option: i, Label: label, Tap: read}})
@@ -37,22 +40,29 @@ func acceptorsOf(s *view.Scene, act func(line string)) *Board {
 	c := New(q)
 	c.follow(&q, st)
 	c.Chips, c.NoteHeading = nil, "\u00a0" // keeps room for the notes
+
 	var ballot consensus.Term
 	for i, n := range st.Nodes {
 		if state := c.Rows[i].State; (state == "candidate" || state == "leader") && n.Term > ballot {
-			ballot, c.NoteHeading = n.Term, T("board.proposer", "node", n.ID.String())
+			ballot = n.Term
+			c.NoteHeading = T("board.proposer", "node", n.ID.String())
 		}
 	}
+
 	for i, n := range st.Nodes {
-		row, cell, action := &c.Rows[i], c.Cell(i, 1), "crash"
+		row := &c.Rows[i]
+		cell := c.Cell(i, 1)
+		action := "crash"
 		if cell.IsMarked = s.Pointer.Nodes.Has(n.ID); s.HidesAnswers && cell.State == "chosen" {
 			cell.State = ""
 		}
+
 		if !n.Up {
 			row.Note, action = T("board.down"), "restart"
 		} else if ballot > 0 && n.Term == ballot {
 			row.Note, row.NoteKind = T("board.promise"), "yes"
 		}
+
 		if line := action + " " + strings.ToLower(row.Name); s.IsPlayable {
 			row.Target = &Target{Option: i, Label: texts.Clauses(c.Describe(*row), T("board.down")), IsPressed: !n.Up, Tap: func(int) { act(line) }}
 		}

@@ -31,6 +31,7 @@ func New(q Question) *Board {
 	if q.Move != nil {
 		q.Finding = &q.Move.Finding
 	}
+
 	c := &Board{ID: "board", HasValues: p.Kind.IsPaxos()}
 	options, drawn := p.Options(), map[int]bool{}
 	target := func(o problem.Option, label string) *Target {
@@ -44,6 +45,7 @@ func New(q Question) *Board {
 		}
 		return t
 	}
+
 	addRow := func(row Row, entries []problem.Entry) {
 		for _, e := range entries {
 			cell, index := q.cell(e), len(row.Cells)+1
@@ -58,10 +60,12 @@ func New(q Question) *Board {
 	}
 
 	if p.Kind.IsPaxos() {
-		c.TermHeading, c.Headings = T("initial.promised"), []string{T("logs.accepted")}
+		c.TermHeading = T("initial.promised")
+		c.Headings = []string{T("logs.accepted")}
 	} else if p.Kind != problem.Election { // a candidate can always move on to a higher term
 		c.TermHeading = texts.Say("term")
 	}
+
 	for i, stored := range p.Rows {
 		addRow(q.nodeRow(consensus.NodeID(i+1)), stored.Entries)
 	}
@@ -74,12 +78,14 @@ func New(q Question) *Board {
 	if p.Kind == problem.Read {
 		c.History = newHistory(&q, nil, 0)
 	}
+
 	for _, o := range options {
 		if o.Node == consensus.None && o.Index == 0 {
 			text := q.valueText(o.Value)
 			c.Chips = append(c.Chips, Cell{Value: text, Hue: valueHue(o.Value), Target: target(o, text)})
 		}
 	}
+
 	if q.Move != nil {
 		c.showMove(&q)
 	} else if q.Twin != nil {
@@ -217,13 +223,15 @@ func (c *Board) showEvidence(f *problem.Finding) {
 			}
 		}
 	}
+
 	for i, note := range f.Notes[:min(len(f.Notes), len(c.Rows))] {
 		if note.Text != "" {
 			text := texts.Sentence(note.Text)
 			for _, sign := range []string{"<", ">"} { // keep a comparison on one line
 				text = strings.ReplaceAll(text, " "+sign+" ", "\u00a0"+sign+"\u00a0")
 			}
-			c.Rows[i].Note, c.Rows[i].NoteKind = text, replyKind(note.IsYes, note.IsNo)
+			c.Rows[i].Note = text
+			c.Rows[i].NoteKind = replyKind(note.IsYes, note.IsNo)
 		}
 	}
 }

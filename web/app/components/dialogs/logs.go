@@ -53,20 +53,27 @@ func NewLogs(e *tools.LogEditor, run *view.Run) Logs {
 	if !e.Open || len(e.Rows) == 0 {
 		return c
 	}
-	checked, name := &e.Checked, consensus.NodeID(e.Selected+1).String()
+
+	checked := &e.Checked
+	name := consensus.NodeID(e.Selected + 1).String()
 	c.Board = board.Board{ID: "setup-board", TermHeading: run.TermWord(), HasValues: checked.HasSlots}
-	example, logLabel, voteLabel := run.ExampleWrite(0, 1, consensus.Client(1)), T("initial.log", "node", name), run.Protocol.SyncedTermWord
+
+	example := run.ExampleWrite(0, 1, consensus.Client(1))
+	logLabel := T("initial.log", "node", name)
+	voteLabel := run.Protocol.SyncedTermWord
 	c.Hint = T("initial.says", "term", run.TermWord(), "command", example)
 	if run.Protocol.SlotCommand != "" {
 		example = view.ExampleValue(1)
 	}
 	if checked.HasSlots {
-		c.Hint, c.Board.TermHeading = T("initial.says.slots", "value", example), T("initial.promised")
+		c.Hint = T("initial.says.slots", "value", example)
+		c.Board.TermHeading = T("initial.promised")
 		logLabel = T("initial.accepted", "node", name)
 	}
 	if checked.HasVotes {
 		c.Examples, voteLabel = tools.LogExamples, T("initial.vote")
 	}
+
 	typed := e.Rows[e.Selected].Cells
 	c.Fields = []LogField{
 		{Column: logtable.FirstEntryColumn, ID: "setup-log", Label: logLabel, Text: e.LogText},
@@ -75,6 +82,7 @@ func NewLogs(e *tools.LogEditor, run *view.Run) Logs {
 	if voteLabel != "" {
 		c.Fields = append(c.Fields, LogField{Column: logtable.VoteColumn, ID: "setup-vote", Label: voteLabel, Text: typed[logtable.VoteColumn]})
 	}
+
 	c.drawRows()
 	c.markMistakes(run)
 	c.addVerdicts(run)
@@ -104,8 +112,10 @@ func (c *Logs) drawRows() {
 			} else if c.Checked.HasSlots {
 				cell.Value, cell.Hue = value, view.NamedHue(value)
 			}
-			row.Cells, c.Board.HasValues = append(row.Cells, cell), c.Board.HasValues || hasOwner
+			row.Cells = append(row.Cells, cell)
+			c.Board.HasValues = c.Board.HasValues || hasOwner
 		}
+
 		row.Target = &board.Target{Option: i, Label: c.Board.Describe(row), IsPressed: i == c.Selected, Tap: c.Select}
 		c.Board.Rows = append(c.Board.Rows, row)
 		c.Board.Number(max(1, len(row.Cells)))
@@ -115,7 +125,8 @@ func (c *Logs) drawRows() {
 // markMistakes marks and lists the cells that are unreadable or break an invariant.
 func (c *Logs) markMistakes(run *view.Run) {
 	for _, p := range c.Checked.Problems {
-		row, index := int(p.Row), int(p.Column)-logtable.FirstEntryColumn+1
+		row := int(p.Row)
+		index := int(p.Column) - logtable.FirstEntryColumn + 1
 		where := consensus.NodeID(row + 1).String()
 		if cell := c.Board.Cell(row, index); cell != nil {
 			cell.State, cell.Term = "invalid", cmp.Or(cell.Term, "?")
@@ -135,6 +146,7 @@ func (c *Logs) addVerdicts(run *view.Run) {
 	if len(c.Checked.Elections) != len(c.Rows) {
 		return
 	}
+
 	c.Board.NoteHeading = T("initial.election")
 	for i, election := range c.Checked.Elections {
 		row := &c.Board.Rows[i]
@@ -142,10 +154,13 @@ func (c *Logs) addVerdicts(run *view.Run) {
 			Title: T("initial.loses", "node", row.Name), Why: T("initial.voters", "names", run.Names(election.Voters)),
 			Button: T("initial.let-try", "node", row.Name), Script: c.Checked.Complete(election.Finding).Script,
 		}
-		if row.NoteKind = "no"; election.Wins {
-			row.NoteKind, v.Title = "yes", T("initial.wins", "node", row.Name)
+		row.NoteKind = "no"
+		if election.Wins {
+			row.NoteKind = "yes"
+			v.Title = T("initial.wins", "node", row.Name)
 		}
 		row.Note = T("initial.election." + row.NoteKind)
+
 		if i != c.Selected {
 			continue
 		}
@@ -157,6 +172,7 @@ func (c *Logs) addVerdicts(run *view.Run) {
 		v.Why = texts.Join(v.Why, texts.Sentence(election.Finding.Why))
 		c.Verdicts = append(c.Verdicts, v)
 	}
+
 	lastState := ""
 	for _, entry := range c.Checked.Entries {
 		f, state := c.Checked.Complete(entry.Finding), "undecided"
@@ -165,15 +181,19 @@ func (c *Logs) addVerdicts(run *view.Run) {
 		} else if f.Script != "" {
 			state = "losable"
 		}
+
 		for row := range c.Rows {
 			cell := c.Board.Cell(row, int(entry.Index))
 			if cell == nil || cell.Term != run.TermText(entry.Term) {
 				continue
 			}
-			if cell.State = cmp.Or(cell.State, state); row != c.Selected {
+			cell.State = cmp.Or(cell.State, state)
+			if row != c.Selected {
 				continue
 			}
-			if entry.IsSafe && lastState == state { // a safe entry vouches for those before it
+
+			// A safe entry vouches for those before it, so its verdict replaces theirs.
+			if entry.IsSafe && lastState == state {
 				c.Verdicts = c.Verdicts[:len(c.Verdicts)-1]
 			}
 			lastState = state

@@ -31,7 +31,8 @@ func NewLoader(p *page.Page) Loader {
 		}
 	}
 	if p.EngineDialog.LoadingName != "" {
-		c.Status, c.RunOtherFileLabel = texts.Get("own.loading", "name", p.EngineDialog.LoadingName), ""
+		c.Status = texts.Get("own.loading", "name", p.EngineDialog.LoadingName)
+		c.RunOtherFileLabel = ""
 	}
 	return c
 }

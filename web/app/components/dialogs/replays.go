@@ -52,21 +52,27 @@ func NewReplays(p *page.Page) Replays {
 	if !d.Open {
 		return c
 	}
+
 	side, j := p.Player.Sides[d.Side], d.Job
-	title, introduction := texts.Get("command.what-if"), texts.Get("whatif.each")
+	title := texts.Get("command.what-if")
+	introduction := texts.Get("whatif.each")
 	if j != nil && j.Change != "" {
-		title, introduction = texts.Get("whatif.own.title"), texts.Get("whatif.own")
+		title = texts.Get("whatif.own.title")
+		introduction = texts.Get("whatif.own")
 	}
-	c.Title, c.Algorithm = p.Player.WithSideTitle(side, title), side.Run.Protocol.Name
+	c.Title = p.Player.WithSideTitle(side, title)
+	c.Algorithm = side.Run.Protocol.Name
 	c.Status = cmp.Or(d.Problem, texts.Get("whatif.running"))
 	if j == nil {
 		return c
 	}
+
 	hint := texts.Get("whatif.in-room")
 	if c.CanPlay = p.Traits().CanEdit; c.CanPlay {
 		hint = texts.Get("whatif.choose")
 	}
 	c.Introduction = texts.Join(introduction, hint)
+
 	switch {
 	case d.IsRunning():
 		c.StopLabel = texts.Get("test.stop")
@@ -75,12 +81,14 @@ func NewReplays(p *page.Page) Replays {
 			c.Status = texts.Get("whatif.confirming")
 		}
 	case !j.Done:
-		c.Status, c.StopLabel = cmp.Or(j.Problem, texts.Get("whatif.stopped")), texts.Get("test.continue")
+		c.Status = cmp.Or(j.Problem, texts.Get("whatif.stopped"))
+		c.StopLabel = texts.Get("test.continue")
 	case j.Change != "":
 		c.Status = texts.Get("whatif.own.conclusion")
 	default:
 		c.Status = texts.Sentence(result.Conclusion(j.Rows))
 	}
+
 	if len(j.Rows) > 0 {
 		c.fillTable(p, j.Rows)
 	}

@@ -57,17 +57,21 @@ func NewRooms(p *page.Page) Rooms {
 	if !dialog.Open {
 		return c
 	}
+
 	if r != nil {
 		c.Kind = r.JoinStage()
 	} else if dialog.IsInviting {
 		c.Kind = "create"
 	}
+
+	// Somebody who knocks must be let in or turned away, and only the dialog of a room has the buttons for that.
 	if c.Kind == "room" && r.IsPersonal() && !dialog.IsInviting && len(r.Status.Knocks) == 0 {
 		c.Kind = "tabs"
 	}
 	if r != nil && dialog.ShowsResults {
 		c.Kind = "results"
 	}
+
 	c.Title = texts.Get("room.title." + c.Kind)
 	switch c.Kind {
 	case "tabs":
@@ -75,7 +79,8 @@ func NewRooms(p *page.Page) Rooms {
 	case "create":
 		c.fillCreate(p)
 	case "join":
-		c.Description, c.AsksName = texts.Get("room.says-join"), true
+		c.Description = texts.Get("room.says-join")
+		c.AsksName = true
 		c.SeatChoices = seatChoices(r.NodeCount, r.WantedNode)
 		c.Buttons = append(c.Buttons,
 			roomButton("join", "main", func() { p.Classroom.Dialog.JoinRoom(true) }),
@@ -116,18 +121,24 @@ func (c *Rooms) fillTabs(p *page.Page, r *live.Room) {
 // fillCreate fills in the dialog that creates a room, for the tabs of one person or for a class.
 func (c *Rooms) fillCreate(p *page.Page) {
 	dialog, s := &p.Classroom.Dialog, p.Side()
-	c.Description, c.AsksName, c.AsksKey = texts.Get("room.says-tabs"), dialog.IsInviting, dialog.AsksKey
+	c.Description = texts.Get("room.says-tabs")
+	c.AsksName = dialog.IsInviting
+	c.AsksKey = dialog.AsksKey
+
 	create := roomButton("node-tab", "main", dialog.OpenNodeTab)
 	if dialog.OffersRestart {
 		create = roomButton("start-over", "main", dialog.OpenNodeTab)
 	}
 	if dialog.IsInviting {
-		c.Description, create = texts.Get("room.says-create"), roomButton("create", "main", dialog.CreateRoom)
+		c.Description = texts.Get("room.says-create")
+		create = roomButton("create", "main", dialog.CreateRoom)
 	}
+
 	if s.HasRun() && dialog.IsInviting {
 		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
 		c.Description = texts.Join(c.Description, setup)
 	}
+
 	create.Disabled = dialog.IsCreating || p.Player.Phase() != player.Running
 	c.Buttons = append(c.Buttons, create)
 }
@@ -179,18 +190,22 @@ func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	} else {
 		c.fillInvitation(p, r)
 	}
+
 	c.addSeatsAndMembers(p, r)
-	c.Speed, c.SkipsIdleTime = playback.SpeedOf(r.Status.Pace), r.Status.SkipIdle
+	c.Speed = playback.SpeedOf(r.Status.Pace)
+	c.SkipsIdleTime = r.Status.SkipIdle
 	asksQuestions := r.Questions.Mode != frame.AsksNever
 	if r.Status.State == frame.Lobby && r.IsOwner() && asksQuestions {
 		c.Description = texts.Join(c.Description, texts.Get("room.asking.lobby"))
 	}
+
 	c.IsOwner = r.IsOwner()
 	if c.IsOwner {
 		c.fillNextRuns(p)
 		c.fillSettings(r)
 		c.fillDoor(r)
 	}
+
 	c.addEarlierRuns(p, r)
 	c.addMemberButtons(p, r)
 }
@@ -232,6 +247,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	c.addResultsButton(p, r)
 	c.Buttons = append(c.Buttons, NodeTabButtons(p, r)...)
 	c.Buttons = append(c.Buttons, roomButton("wall", "", p.Classroom.ShowWall))
+
 	leave := confirmingButton(p, "leave", "leave", p.Classroom.LeaveRoom)
 	isConfirming := p.Classroom.Dialog.ConfirmKey == "leave"
 	if ownNodes := r.NodesOf(r.MyNumber); isConfirming && ownNodes.Len() > 0 && r.NodesCrashWithTab() {
@@ -245,6 +261,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 		leave = BringBackButton(p)
 	}
 	c.Buttons = append(c.Buttons, leave)
+
 	if c.IsOwner {
 		if link := p.Classroom.OwnersAddress(); link != "" {
 			button := roomButton("owners-link", "", func() { p.Classroom.Dialog.CopyAddress(link) })
@@ -253,7 +270,8 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 			}
 			if p.Classroom.Dialog.ShowsOwnerLink {
 				c.OwnerLink = link
-				button.Label, button.Do = texts.Get("room.owners-link.hide"), func() { p.Classroom.Dialog.ShowsOwnerLink = false }
+				button.Label = texts.Get("room.owners-link.hide")
+				button.Do = func() { p.Classroom.Dialog.ShowsOwnerLink = false }
 			}
 			c.Buttons = append(c.Buttons, button)
 		}
@@ -317,6 +335,7 @@ func (c *Rooms) fillInvitation(p *page.Page, r *live.Room) {
 		}
 		return
 	}
+
 	c.QRAddress = c.Link
 	c.JoinAddress, c.JoinCode = JoinAddressAndCode(p, r)
 	if len(p.Share.Sites) > 1 {
@@ -324,7 +343,9 @@ func (c *Rooms) fillInvitation(p *page.Page, r *live.Room) {
 			c.ServerAddresses = append(c.ServerAddresses, widget.Choice{Name: site, Title: site, Chosen: site == p.Share.Site()})
 		}
 	}
-	c.IsCodeEnlarged, c.EnlargeLabel = p.Classroom.Dialog.ShowsLargeCode, texts.Get("room.large")
+
+	c.IsCodeEnlarged = p.Classroom.Dialog.ShowsLargeCode
+	c.EnlargeLabel = texts.Get("room.large")
 	if c.IsCodeEnlarged {
 		c.EnlargeLabel = texts.Get("room.small")
 	}
@@ -351,13 +372,15 @@ func (c *Rooms) fillSettings(r *live.Room) {
 
 // fillDoor shows an owner whether the room is locked, and who is knocking.
 func (c *Rooms) fillDoor(r *live.Room) {
-	c.IsLocked, c.LockDescription = r.Status.Locked, texts.Get("room.lock.open")
+	c.IsLocked = r.Status.Locked
+	c.LockDescription = texts.Get("room.lock.open")
 	if c.IsLocked {
 		c.LockDescription = texts.Get("room.lock.locked")
 	}
 	if c.IsLocked && r.LockedByRemoval != "" {
 		c.LockDescription = r.LockedByRemoval
 	}
+
 	for _, k := range r.Status.Knocks {
 		answer := func(verb frame.Verb) func() {
 			return func() { r.SendRequest(frame.Conduct{Verb: verb, Member: k.Number}) }

@@ -21,6 +21,7 @@ func NewScript(e *tools.ScriptEditor) Script {
 	if !e.Open {
 		return c
 	}
+
 	var above, below strings.Builder
 	for line := range strings.SplitSeq(e.Text, "\n") {
 		c.Rows++

@@ -39,12 +39,14 @@ func NewSharing(p *page.Page) Sharing {
 	if !dialog.IsOpen {
 		return c
 	}
+
 	if dialog.Side().HasPlugin() {
 		c.FigureEditorHint = texts.Get("draft.offer.own")
 	}
 	if dialog.Lesson != nil {
 		c.SharesLesson = true
-		c.Heading, c.Description = texts.Get("share.lesson.title"), texts.Get("share.lesson")
+		c.Heading = texts.Get("share.lesson.title")
+		c.Description = texts.Get("share.lesson")
 		c.addRows(dialog)
 	} else {
 		c.fillRun(p)
@@ -133,8 +135,10 @@ func (c *Sharing) addRows(s *share.Share) {
 		r.CopyHint = texts.Get("share.copy.says", "what", r.Label)
 		c.Rows = append(c.Rows, r)
 	}
+
 	if qrAddress != "" && s.WhyUnreachable() == "" {
-		c.QRAddress, c.CopyQRLabel = qrAddress, copyLabel(s.CopiedItem == "qr")
+		c.QRAddress = qrAddress
+		c.CopyQRLabel = copyLabel(s.CopiedItem == "qr")
 	}
 }
 

@@ -55,13 +55,15 @@ var jobNames = [...]string{frame.RandomFaults: "faults", frame.TestSuite: "suite
 
 // NewTesting returns the dialog that tests an algorithm.
 func NewTesting(p *page.Page) Testing {
-	c, t := Testing{Workspace: p.Workspace, Tests: p.Tests, course: p.Course}, p.Tests
+	c := Testing{Workspace: p.Workspace, Tests: p.Tests, course: p.Course}
+	t := p.Tests
 	if !t.Open {
 		return c
 	}
 	if c.Subject = t.WhyNotTestable(); c.Subject != "" {
 		return c
 	}
+
 	c.fillSubject()
 	for i, name := range jobNames {
 		kind := frame.JobKind(i)
@@ -75,11 +77,13 @@ func NewTesting(p *page.Page) Testing {
 		}
 		c.Choices = append(c.Choices, choice)
 	}
+
 	code := t.SeedsCode()
 	seeds := testChoice("seeds", t.WhyNotSeeds(), code != "" && !t.Seeds.IsDone(), t.StartSeeds)
 	if code != "" {
 		if t.Seeds.IsDone() {
-			seeds.Disabled, seeds.Description = true, texts.Get("test.not.again")
+			seeds.Disabled = true
+			seeds.Description = texts.Get("test.not.again")
 		}
 		c.SeedsAddress = SweepAddress("figure") + "#" + code
 		if t.Seeds.IsRunning {
@@ -87,6 +91,7 @@ func NewTesting(p *page.Page) Testing {
 		}
 	}
 	c.Choices = append(c.Choices, seeds)
+
 	if name := t.KnownScenario(); name != "" {
 		c.Results = append(c.Results, TestResult{
 			Verdict: report.Fails, Title: texts.Get("test.known"), Text: texts.Get("test.known.says"), Open: func() { p.PlayScenario(name) },
@@ -131,7 +136,9 @@ func testChoice(name, whyNot string, canContinue bool, start func()) widget.Butt
 
 // showRunning turns the button of a test into Stop, so that it keeps the keyboard's focus.
 func (c *Testing) showRunning(choice *widget.Button, count, total uint64) {
-	choice.Label, choice.Do, choice.Class = texts.Get("test.stop"), c.Tests.Stop, "main"
+	choice.Label = texts.Get("test.stop")
+	choice.Do = c.Tests.Stop
+	choice.Class = "main"
 	c.RunningName = choice.SecondaryText
 	if total > 0 {
 		c.Fraction = strconv.FormatFloat(float64(count)/float64(total), 'f', 3, 64)
@@ -141,7 +148,8 @@ func (c *Testing) showRunning(choice *widget.Button, count, total uint64) {
 // addResults adds what a job has found so far. Only a job that has reached its end can pass.
 func (c *Testing) addResults(j *jobs.Job, title string) {
 	r := TestResult{Verdict: report.Open, Title: title}
-	count, length := wording.FormatInt(int64(j.Count)), strconv.Itoa(int(j.Found.Length))
+	count := wording.FormatInt(int64(j.Count))
+	length := strconv.Itoa(int(j.Found.Length))
 	switch {
 	case j.Problem != "":
 		r.Verdict, r.Text = report.Unknown, j.Problem
@@ -160,20 +168,24 @@ func (c *Testing) addResults(j *jobs.Job, title string) {
 	case j.Count == 0:
 		r.Text = texts.Get("test.starting")
 	case j.UnknownReason != "" && j.Kind == frame.ModelChecking:
-		r.Verdict, r.Text = report.Unknown, texts.Get("test.model.unknown", "states", count, "why", texts.Sentence(j.UnknownReason))
+		r.Verdict = report.Unknown
+		r.Text = texts.Get("test.model.unknown", "states", count, "why", texts.Sentence(j.UnknownReason))
 	case j.UnknownReason != "":
-		r.Verdict, r.Text = report.Unknown, texts.Get("test.faults.unknown", "runs", count, "why", texts.Sentence(j.UnknownReason))
+		r.Verdict = report.Unknown
+		r.Text = texts.Get("test.faults.unknown", "runs", count, "why", texts.Sentence(j.UnknownReason))
 		r.Open = func() { c.Tests.OpenUnknownRun(j.UnknownRun) }
 	case j.Kind == frame.RandomFaults:
 		r.Text = texts.Get("test.faults.none", "runs", count)
 	case j.Exhausted:
-		r.Verdict, r.Text = report.Holds, texts.Get("test.model.all", "states", count)
+		r.Verdict = report.Holds
+		r.Text = texts.Get("test.model.all", "states", count)
 	default:
 		r.Text = texts.Get("test.model.none", "states", count, "events", strconv.Itoa(int(j.Depth)))
 		if j.Done {
 			r.Verdict = report.Unknown
 		}
 	}
+
 	if j.Bounds != "" {
 		r.Text = texts.Join(r.Text, texts.Sentence(j.Bounds))
 	}
@@ -183,22 +195,28 @@ func (c *Testing) addResults(j *jobs.Job, title string) {
 	if j.Found.Script == "" && j.AllowedStalls > 0 {
 		r.Text = texts.Join(r.Text, texts.Get("test.faults.allowed", "runs", wording.FormatInt(int64(j.AllowedStalls)), "why", texts.Sentence(j.AllowedReason)))
 	}
+
 	if j.Found.Script != "" {
-		r.Verdict, r.Open = report.Fails, func() { c.Tests.OpenRun(j.Found) }
+		r.Verdict = report.Fails
+		r.Open = func() { c.Tests.OpenRun(j.Found) }
 	}
 	c.Results = append(c.Results, r)
 }
 
 // addReport adds the summary of the test suite and, once they are shortened, its bugs.
 func (c *Testing) addReport(j *jobs.Job, r TestResult) {
-	bugs, total := j.Report.Bugs, strconv.FormatUint(j.Total, 10)
+	bugs := j.Report.Bugs
+	total := strconv.FormatUint(j.Total, 10)
 	switch {
 	case j.Done && len(bugs) > 0:
-		r.Verdict, r.Text = report.Fails, texts.Count("test.suite.failed", len(bugs))
+		r.Verdict = report.Fails
+		r.Text = texts.Count("test.suite.failed", len(bugs))
 	case j.Done && j.Report.HasUnknown():
-		r.Verdict, r.Text = report.Unknown, texts.Get("test.suite.unknown")
+		r.Verdict = report.Unknown
+		r.Text = texts.Get("test.suite.unknown")
 	case j.Done:
-		r.Verdict, r.Text = report.Holds, texts.Get("test.suite.passed", "all", total)
+		r.Verdict = report.Holds
+		r.Text = texts.Get("test.suite.passed", "all", total)
 	case j.Total == 0:
 		r.Text = texts.Get("test.starting")
 	case j.Count == j.Total:
@@ -206,6 +224,7 @@ func (c *Testing) addReport(j *jobs.Job, r TestResult) {
 	default:
 		r.Text = texts.Get("test.suite.progress", "n", strconv.FormatUint(j.Count, 10), "all", total)
 	}
+
 	for _, t := range j.Report.Tests {
 		verdict, why := t.Verdict()
 		row := TestCase{
@@ -218,6 +237,7 @@ func (c *Testing) addReport(j *jobs.Job, r TestResult) {
 		r.Cases = append(r.Cases, row)
 	}
 	c.Results = append(c.Results, r)
+
 	for i := 0; j.Done && i < len(bugs); i++ {
 		c.Results = append(c.Results, bugResult(c.course, &bugs[i], i+1))
 	}

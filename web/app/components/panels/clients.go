@@ -112,7 +112,8 @@ func opBar(run *view.Run, b *inspect.Bar) OpBar {
 	case b.Stale:
 		bar.State = "stale"
 	case view.IsAbsent(b.Fate):
-		bar.State, bar.Description = "lost", texts.Clauses(bar.Description, texts.Get("label."+b.Fate.String()))
+		bar.State = "lost"
+		bar.Description = texts.Clauses(bar.Description, texts.Get("label."+b.Fate.String()))
 	}
 	return bar
 }

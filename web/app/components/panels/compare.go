@@ -42,7 +42,8 @@ func NewNumbers(w *workspace.Workspace) Numbers {
 	a, b := w.Player.Sides[0], w.Player.Sides[1]
 	c := Numbers{Workspace: w, FirstTitle: a.Title(), SecondTitle: b.Title()}
 	if a.HasRun() && b.HasRun() {
-		one, other := metrics.At(&a.Run, a.Cursor), metrics.At(&b.Run, b.Cursor)
+		one := metrics.At(&a.Run, a.Cursor)
+		other := metrics.At(&b.Run, b.Cursor)
 		c.Verdict = comparisonVerdict(a, b, one, other)
 		c.Metrics = metrics.Compare(texts.Page(), one, other)
 		c.Difference = describeDifference(a, b)

@@ -58,9 +58,11 @@ func (c *Machine) addReadModes(s *player.Side) {
 // ChooseReadMode chooses how reads are answered from now on.
 func (c *Machine) ChooseReadMode(name string) {
 	s := c.Side()
-	option, value := widget.ParseIndex(s.Run.Protocol.Options, name), int64(1)
+	option := widget.ParseIndex(s.Run.Protocol.Options, name)
+	value := int64(1)
 	if name == "" {
-		option, value = s.Run.Protocol.OptionIndexByPurpose(spec.PurposeReadMode), 0
+		option = s.Run.Protocol.OptionIndexByPurpose(spec.PurposeReadMode)
+		value = 0
 	}
 	c.Actions.SetOptions(forms.OptionsWith(&s.Run, s.State(), option, value))
 }

@@ -53,18 +53,23 @@ func NewMoves(w *workspace.Workspace, isBrief bool) Moves {
 	if w.Player.IsPlaying() && s.Cursor.Events < s.Run.Len() { // the last move may yet lead to messages
 		c.Empty = ""
 	}
+
 	node := w.Delivery.Node()
 	if node != consensus.None {
 		name := s.Run.Name(node)
 		c.Title = texts.Count("manual.network", len(waiting), "node", name)
-		c.Hint, c.Empty = texts.Get("manual.network.says", "node", name), texts.Get("manual.network.empty")
+		c.Hint = texts.Get("manual.network.says", "node", name)
+		c.Empty = texts.Get("manual.network.empty")
 	}
+
 	if n := len(waiting) - waitingRowsMax; n > 0 {
-		waiting, c.More = waiting[:waitingRowsMax], texts.Count("manual.more", n)
+		waiting = waiting[:waitingRowsMax]
+		c.More = texts.Count("manual.more", n)
 	}
 	for i := range waiting {
 		c.Messages = append(c.Messages, newWaitingRow(w, &waiting[i]))
 	}
+
 	addTimer := func(a scenario.Action, name, description string) {
 		if node != consensus.None && a.Node != node || isBrief && a.Node.IsNode() {
 			return
@@ -74,6 +79,7 @@ func NewMoves(w *workspace.Workspace, isBrief bool) Moves {
 			Label: texts.Get("list.value", "name", s.Run.Name(a.Node), "value", name), Do: func() { w.Actions.Act(a) },
 		})
 	}
+
 	for _, n := range s.State().Nodes {
 		for i, info := range s.Run.Protocol.Timers {
 			if id := consensus.TimerID(i); n.Timers[id].IsSet() && !n.Pause.IsSet() {
@@ -81,6 +87,7 @@ func NewMoves(w *workspace.Workspace, isBrief bool) Moves {
 			}
 		}
 	}
+
 	for i, client := range s.State().Clients {
 		if client.HasRequest && !client.Pause.IsSet() {
 			addTimer(scenario.Action{Kind: scenario.Retry, Node: consensus.Client(i + 1)}, texts.Get("manual.retry"), texts.Get("manual.retry.says"))

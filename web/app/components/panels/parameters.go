@@ -103,6 +103,7 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 	if activePreset != nil {
 		groups[0].Description = texts.Join(texts.Say(activePreset.Description), groups[0].Description)
 	}
+
 	ungrouped := ParameterGroup{Title: texts.Get("dials.options"), StartsClosed: true}
 	for i, o := range protocol.Options {
 		group := &ungrouped
@@ -114,6 +115,7 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 			}
 			group = &groups[index]
 		}
+
 		parameter := newOption(w, i)
 		if activePreset != nil {
 			citePreset(&parameter, activePreset, o.Name)
@@ -121,6 +123,7 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 		group.Parameters = append(group.Parameters, parameter)
 		group.HasLinkedOption = group.HasLinkedOption || o.Name == w.NamedByLink
 	}
+
 	if len(groups) == 1 { // so few options need no headings
 		groups[0].Parameters = ungrouped.Parameters
 		return groups
@@ -170,6 +173,7 @@ func newParameter(w *workspace.Workspace, d scenario.Parameter) Parameter {
 	label, description := wording.ParameterLabel(texts.Page(), d)
 	value := s.Parameter(d)
 	parameter := Parameter{ID: "dial-" + d.String(), Label: label, Description: description, Text: field.Text, Problem: field.Problem}
+
 	if !field.Dirty {
 		parameter.Text = formatForDisplay(scenario.FormatParameter(d, value))
 		if d == scenario.Bandwidth && value == 0 {
@@ -178,10 +182,13 @@ func newParameter(w *workspace.Workspace, d scenario.Parameter) Parameter {
 	} else if typed, err := forms.ParseParameter(texts.Page(), d, field.Text); err == nil {
 		value = typed
 	}
+
 	stops := ParameterStops(d)
-	parameter.SliderStop, parameter.LastStop = stopBelow(stops, value), len(stops)-1
+	parameter.SliderStop = stopBelow(stops, value)
+	parameter.LastStop = len(stops) - 1
 	parameter.OnEdit = w.Forms.Parameters[d].Edit
 	parameter.OnCommit = func(text string) { w.Actions.ChangeParameter(d, text) }
+
 	// While the slider moves, the field shows its value. The value is set when the visitor releases the slider.
 	parameter.OnSlide = func(stop string) {
 		parameter.OnEdit(formatForDisplay(scenario.FormatParameter(d, stops[widget.ParseIndex(stops, stop)])))
@@ -199,30 +206,39 @@ func newOption(w *workspace.Workspace, i int) Parameter {
 	info := &s.Run.Protocol.Options[i]
 	label, description := wording.OptionLabel(&s.Run, i)
 	parameter := Parameter{ID: "option-" + info.Name, Label: label, Description: description, Text: field.Text, Problem: field.Problem}
-	parameter.Tradeoff, parameter.Source = texts.Say(info.Tradeoff), texts.Say(info.Source)
+	parameter.Tradeoff = texts.Say(info.Tradeoff)
+	parameter.Source = texts.Say(info.Source)
 	parameter.Question = widget.NewQuestionLink(w, info.Name)
 	if w.Traits().CanEdit {
 		parameter.Scenario = info.Scenario
 	}
-	parameter.IsSwitch, parameter.IsOn = info.Unit == "on", s.Option(i) != 0
+
+	parameter.IsSwitch = info.Unit == "on"
+	parameter.IsOn = s.Option(i) != 0
 	if !field.Dirty {
 		parameter.Text = formatForDisplay(scenario.FormatOption(info, s.Option(i)))
 	}
 	parameter.OnEdit = w.Forms.Options[i].Edit
 	parameter.OnCommit = func(text string) { w.Actions.SetOption(i, text) }
+
 	if stops := info.ChoiceNames(); len(stops) > 0 {
-		if parameter.SliderStop, parameter.LastStop = slices.Index(stops, parameter.Text), len(stops)-1; parameter.SliderStop < 0 {
+		parameter.SliderStop = slices.Index(stops, parameter.Text)
+		parameter.LastStop = len(stops) - 1
+		if parameter.SliderStop < 0 {
 			parameter.SliderStop = len(stops) / 2 // a value without a name
 		}
 		parameter.OnSlide = func(stop string) { parameter.OnEdit(stops[widget.ParseIndex(stops, stop)]) }
 		parameter.OnSlideEnd = func(stop string) { parameter.OnCommit(stops[widget.ParseIndex(stops, stop)]) }
 		return parameter
 	}
+
 	if quorum, ok := forms.QuorumOption(&s.Run, s.State(), i); ok { // an empty field stands for 0, the automatic size
 		parameter.OnCommit = func(text string) { w.Actions.SetOption(i, cmp.Or(text, "0")) }
-		parameter.Problem, parameter.RestartNote = cmp.Or(field.Problem, quorum.Refusal), quorum.RestartNote
+		parameter.Problem = cmp.Or(field.Problem, quorum.Refusal)
+		parameter.RestartNote = quorum.RestartNote
 		if !field.Dirty && s.Option(i) == 0 {
-			parameter.Text, parameter.Placeholder = "", texts.Get("quorum.auto", "n", strconv.Itoa(quorum.NextSize))
+			parameter.Text = ""
+			parameter.Placeholder = texts.Get("quorum.auto", "n", strconv.Itoa(quorum.NextSize))
 		}
 	}
 	parameter.OnSlide, parameter.OnSlideEnd = parameter.OnEdit, parameter.OnCommit

@@ -43,10 +43,12 @@ func RuleRows(w *workspace.Workspace, tests *tools.Tests) (rows []RuleRow) {
 	s := w.Side()
 	applied := inspect.LastFiredRules(&s.Run, s.Cursor, s.Selected.Node)
 	for _, id := range w.Rules.Order(s.Run.Protocol) {
-		isUsed, isExpanded := s.Run.IsRuleInUse(s.State(), id), id == w.Rules.OpenRule
+		isUsed := s.Run.IsRuleInUse(s.State(), id)
+		isExpanded := id == w.Rules.OpenRule
 		if !isUsed && !w.Rules.ShowsUnused && !isExpanded {
 			continue
 		}
+
 		row := RuleRow{RuleView: inspect.Rule(&s.Run, s.Cursor, id), AppliesNow: applied.Has(id), IsExpanded: isExpanded}
 		row.Question = widget.NewQuestionLink(w, row.Key)
 		if !isUsed {
@@ -60,6 +62,7 @@ func RuleRows(w *workspace.Workspace, tests *tools.Tests) (rows []RuleRow) {
 				row.OffNote = texts.Get("test.not.slower")
 			}
 		}
+
 		row.describeSwitch()
 		rows = append(rows, row)
 	}

@@ -24,13 +24,16 @@ func NewSource(w *workspace.Workspace) Source {
 	s := w.Side()
 	chosen, clicked := w.ChosenSource()
 	c := Source{Workspace: w, Outcome: -1, Sentence: T("source.empty")}
+
 	shown, isShownQuiet := -1, true
 	var seen consensus.RuleSet
 	for _, i := range inspect.LastRuleEvents(&s.Run, s.Cursor, s.Selected.Node) {
 		e := s.Run.Event(i)
 		if !seen.Has(e.RuleNumber()) {
-			seen, c.Fired = seen.With(e.RuleNumber()), append(c.Fired, inspect.Rule(&s.Run, s.Cursor, e.RuleNumber()))
+			seen = seen.With(e.RuleNumber())
+			c.Fired = append(c.Fired, inspect.Rule(&s.Run, s.Cursor, e.RuleNumber()))
 		}
+
 		isQuiet := s.Run.Rule(e.RuleNumber()).QuietOutcomes>>e.Sub&1 == 1
 		matchesChoice := chosen == 0 || chosen == e.RuleNumber()
 		isBetter := shown < 0 || isShownQuiet && !isQuiet
@@ -41,9 +44,11 @@ func NewSource(w *workspace.Workspace) Source {
 		}
 	}
 	slices.Reverse(c.Fired)
+
 	if shown >= 0 {
 		e := s.Run.Event(shown)
-		c.Rule, c.Outcome = inspect.Rule(&s.Run, s.Cursor, e.RuleNumber()), int(e.Sub)
+		c.Rule = inspect.Rule(&s.Run, s.Cursor, e.RuleNumber())
+		c.Outcome = int(e.Sub)
 		c.Sentence = c.Rule.Description
 		query := narrate.FeedQuery{LinesBefore: 1, Level: view.Everything, SeparatesNodes: true}
 		for _, l := range narrate.Feed(&s.Run, view.Cursor{T: e.T, Events: shown + 1}, query) {

@@ -63,9 +63,11 @@ func NewWhy(w *workspace.Workspace, isBrief bool) Why {
 	} else {
 		lines, c.HasOlder = visibleFeed(w)
 	}
+
 	if len(lines) == 0 && w.Player.Phase() == player.Running {
 		c.Notice = emptyFeedNotice(w)
 	}
+
 	var hasCurrent [2]bool // by side
 	for _, l := range slices.Backward(lines) {
 		row := newFeedRow(w, &l)
@@ -88,16 +90,19 @@ func visibleFeed(w *workspace.Workspace) (lines []sideLine, hasOlder bool) {
 	if w.Player.IsComparing() {
 		pageSize = feedLinesCompared
 	}
-	maxPast, maxFuture := pageSize, max(feedLinesAhead, w.Feed.PinnedLines())
+	maxPast := pageSize
+	maxFuture := max(feedLinesAhead, w.Feed.PinnedLines())
 	if w.Feed.PagesBack > 0 {
 		maxPast, maxFuture = pageSize*(w.Feed.PagesBack+1), 0
 	}
+
 	lines = mergedFeed(w, narrate.FeedQuery{
 		LinesBefore: maxPast + 1, // one extra line shows whether older lines exist
 		LinesAfter:  maxFuture,
 		Level:       w.Player.Level,
 		Until:       w.Player.End(),
 	})
+
 	pastCount := 0
 	for pastCount < len(lines) && !lines[pastCount].AfterCursor {
 		pastCount++

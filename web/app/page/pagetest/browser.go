@@ -39,7 +39,9 @@ func (b *Browser) open(opener *Visitor, address string) {
 
 // load adds a tab in which a page starts at the current entry of a history.
 func (b *Browser) load(p *Visitor, history *History) {
-	p.browser, p.history, b.Tabs = b, history, append(b.Tabs, p)
+	p.browser = b
+	p.history = history
+	b.Tabs = append(b.Tabs, p)
 	p.SetPlatform(&tabPlatform{p: p})
 	history.Load(p.Page)
 	p.Engines[0].Restart()
@@ -114,12 +116,14 @@ func (b *Browser) turn() (busy bool) {
 	for _, call := range queue {
 		call()
 	}
+
 	for _, p := range b.Tabs {
 		busy = p.turn() || busy
 		if p.history != nil && p.HasNoAddress() {
 			p.history.Show(p.Page, "", true /* replace */)
 		}
 	}
+
 	if b.Room == nil {
 		return busy
 	}
@@ -127,6 +131,7 @@ func (b *Browser) turn() (busy bool) {
 	b.Room.Tick(b.now)
 	outs := b.Room.TakeOuts()
 	busy = busy || len(outs) > 0 || b.Room.Stats().Events != events
+
 	for _, out := range outs {
 		s := b.sockets[out.Peer-1]
 		if out.Frame != nil {
@@ -191,7 +196,9 @@ func (p *Visitor) newSocket(w *live.Worker) (tab.Platform, error) {
 
 func (s *socket) Connect(number uint32, _ string) {
 	b := s.p.browser
-	s.room, s.peer, s.number = b.Room, room.Peer(len(b.sockets)+1), number
+	s.room = b.Room
+	s.peer = room.Peer(len(b.sockets) + 1)
+	s.number = number
 	connected := *s
 	b.sockets = append(b.sockets, &connected)
 	s.room.Connect(b.now, s.peer, 0)

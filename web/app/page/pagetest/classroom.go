@@ -16,9 +16,11 @@ func LessonRelay(t *testing.T, now consensus.Time) *Relay {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := NewRelay()
 	r.Script, r.Now = all["leader-crash"]["run.txt"], now
-	r.Room.Lesson, r.Room.Seats = "leader-crash", make([]frame.Seat, 5)
+	r.Room.Lesson = "leader-crash"
+	r.Room.Seats = make([]frame.Seat, 5)
 	return r
 }
 
@@ -51,7 +53,8 @@ func (r *Relay) FollowLesson(mode frame.QuestionMode, onStop func(request frame.
 			case frame.ExpectStep:
 				stopTime = consensus.Time(c.Value)
 			case frame.ShowStep:
-				state.LessonStep, state.LessonWait = uint32(c.Value), frame.WaitsForReaders
+				state.LessonStep = uint32(c.Value)
+				state.LessonWait = frame.WaitsForReaders
 				r.Say(state)
 				onStop(c)
 			case frame.AskQuestion:
@@ -62,6 +65,7 @@ func (r *Relay) FollowLesson(mode frame.QuestionMode, onStop func(request frame.
 				state.MillisLeft, state.List[0].Open = 0, false
 			}
 		}
+
 		if stopTime >= max(r.Now, 1) {
 			r.Run(stopTime - r.Now)
 			state.LessonWait = frame.WaitsForPage

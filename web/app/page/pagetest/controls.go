@@ -15,6 +15,7 @@ func (p *Visitor) findButton(name string) (onClick func(vugu.DOMEvent)) {
 		p.T.Fatal(err)
 	}
 	results := env.RunBuild(&screen)
+
 	isOff := func(a vugu.VGAttribute) bool { return a.Key == "hidden" || a.Key == "disabled" }
 	isName := func(a vugu.VGAttribute) bool { return (a.Key == "id" || a.Key == "data-act") && a.Val == name }
 	var visit func(n *vugu.VGNode)
@@ -37,6 +38,7 @@ func (p *Visitor) findButton(name string) (onClick func(vugu.DOMEvent)) {
 			}
 		}
 	}
+
 	visit(&vugu.VGNode{Component: &screen})
 	return onClick
 }

@@ -90,6 +90,7 @@ func (r *Relay) take(b []byte) bool {
 	if err != nil {
 		r.P.T.Fatal(err)
 	}
+
 	e := r.P.Engines[0]
 	say := func(number uint32, f frame.Frame) { e.From = append(e.From, frame.Append(nil, number, f)) }
 	switch f := f.(type) {
@@ -102,13 +103,17 @@ func (r *Relay) take(b []byte) bool {
 		if f.Token == "" {
 			r.Room.Members[r.Me-1].Name = f.Name
 		}
+
 		say(number, frame.ConnStatus{State: frame.Connecting})
 		say(number, frame.ConnStatus{State: frame.Connected})
 		say(0, frame.Joined{Room: f.Room, Token: r.token, Member: r.Me})
 		r.tell()
+
 		first := len(e.From)
 		e.Runner.Receive(frame.Append(nil, 0, frame.Open{Script: r.Script}))
 		e.Runner.Receive(frame.Append(nil, 0, frame.Advance{Until: r.Now, EventLimit: tracestream.EventsMax}))
+
+		// Of the opening's heads, only the one in its last frame reaches the page.
 		opening := e.From[first:]
 		e.From = append(e.From[:first:first], slices.DeleteFunc(opening[:len(opening)-1:len(opening)-1], func(b []byte) bool {
 			_, f, _ := frame.Decode(b)

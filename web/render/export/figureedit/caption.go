@@ -31,6 +31,7 @@ func (d *Draft) notableMoments() (markers []scenario.Marker) {
 			markers = slices.Insert(markers, i, scenario.Marker{At: at, Caption: caption})
 		}
 	}
+
 	scrubber := d.run.Scrubber(momentsMax, view.Scale{}, d.original.End)
 	slices.SortFunc(scrubber.Marks, func(a, b view.ScrubberMark) int { return cmp.Compare(a.FirstEvent, b.FirstEvent) })
 	for _, mark := range scrubber.Marks {
@@ -39,8 +40,11 @@ func (d *Draft) notableMoments() (markers []scenario.Marker) {
 		if mark.Kind == view.MarkCommit && (isTooClose || d.isBeforeAnyRequest(mark.FirstEvent)) {
 			continue
 		}
+
 		caption := narrate.Sentence(d.run, mark.FirstEvent)
-		switch e, cursor := d.run.Event(mark.FirstEvent), d.run.CursorAt(at); mark.Kind {
+		e := d.run.Event(mark.FirstEvent)
+		cursor := d.run.CursorAt(at)
+		switch mark.Kind {
 		case view.MarkElection:
 			caption = narrate.LeaderSentence(d.run, e.Node, d.run.ShownTerm(cursor, d.run.State(cursor.Events).Node(e.Node)))
 		case view.MarkCommit:
@@ -48,6 +52,7 @@ func (d *Draft) notableMoments() (markers []scenario.Marker) {
 		}
 		add(at, caption, mark.Kind == view.MarkViolation)
 	}
+
 	end := d.run.CursorAt(d.original.End)
 	wrong := d.run.WrongResponses(end)
 	if stale := d.run.Anomalies(end); len(wrong) == 0 && len(stale) > 0 {

@@ -122,6 +122,7 @@ func (d *Draft) HandleCommand(command, value string) {
 	if name != "copied" && name != "encode" {
 		d.problem = ""
 	}
+
 	switch name {
 	case "format":
 		d.setPictureFormat(value)
@@ -158,6 +159,7 @@ func (d *Draft) HandleCommand(command, value string) {
 	default:
 		d.editFigure(name, argument, value)
 	}
+
 	if d.isStill() {
 		d.drawStill()
 	}

@@ -122,7 +122,8 @@ func (d *Draft) svg(still view.Scene) []byte {
 		part, size.H = "logs", logs.Height(d.run)
 	case slices.Contains(places, "timeline"):
 		from, until := d.timeRange()
-		still.TimelineStart, still.TimelineSpan = from, max(until-from, consensus.Millisecond)
+		still.TimelineStart = from
+		still.TimelineSpan = max(until-from, consensus.Millisecond)
 		part, size = "timeline", export.Size{W: 1200, H: 480}
 	}
 	return export.Picture(part, still, size, display.Schemes[cmp.Or(d.look.Theme, "light")])

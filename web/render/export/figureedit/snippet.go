@@ -162,16 +162,19 @@ func (d *Draft) Snippet() string {
 		rec := d.recording()
 		return rec.Text()
 	}
+
 	page, id := d.address()
 	f := snippet.Figure{
 		Site: d.siteURL, Title: d.displayTitle(), Address: page, IframeAddress: d.siteURL + d.PreviewAddress(), ID: d.elementID(),
 		Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heightAttribute()}),
 	}
+
 	switch {
 	case id != "" && d.usesServer() && d.snippetFormat == "markdown" && d.look.View == "flow":
 		f.Picture = page + ".svg" + d.pictureQuery("") // no figure takes its place, so it can be as high as the story
 	case id != "" && d.usesServer():
-		f.Picture, f.PhonePicture = page+".svg"+d.pictureQuery("width=640"), page+".svg"+d.pictureQuery("width=320")
+		f.Picture = page + ".svg" + d.pictureQuery("width=640")
+		f.PhonePicture = page + ".svg" + d.pictureQuery("width=320")
 	case d.hasPosterFile():
 		f.Picture = "./" + d.PosterName()
 	case d.isElement(): // Markdown renderers commonly reject SVG in data URLs
@@ -181,6 +184,7 @@ func (d *Draft) Snippet() string {
 	case id != "":
 		f.Picture = page + ".svg"
 	}
+
 	if d.snippetFormat == "markdown" { // the other formats have attributes for these
 		f.Address = d.withViewAndRange(page)
 	}

@@ -31,16 +31,20 @@ func (b *Book) Results() (results []Result) {
 		groupOf := func(a problem.Answer) *Group {
 			k := slices.IndexFunc(groups, func(g Group) bool { return g.Answer == a })
 			if k < 0 {
-				k, groups = len(groups), append(groups, Group{Answer: a, Text: feedback.Selection(&p, a), Mistake: b.diagnose(i, a)})
+				k = len(groups)
+				groups = append(groups, Group{Answer: a, Text: feedback.Selection(&p, a), Mistake: b.diagnose(i, a)})
 			}
 			return &groups[k]
 		}
+
+		// The right answer comes first, even if nobody gave it.
 		groupOf(b.solutions[i].Right)
 		for _, e := range b.graded {
 			g := groupOf(e.Answers[i])
 			g.Students = append(g.Students, e.Name)
 		}
 		slices.SortStableFunc(groups[1:], func(x, y Group) int { return len(y.Students) - len(x.Students) })
+
 		alone := homework.Link{Set: homework.Set{Title: b.Title, Problems: b.problems[i : i+1]}}
 		results = append(results, Result{p, b.heading(i), address(b.site, alone), groups})
 	}

@@ -36,6 +36,7 @@ func Assign(title string, kinds []problem.Kind, count int, seed uint64, own ...p
 	if len(kinds) == 0 {
 		count = 0
 	}
+
 	switch {
 	case len(kinds)+len(own) == 0:
 		return set, phrase.Errorf("Choose at least one kind of problem, or add your own.")
@@ -47,6 +48,7 @@ func Assign(title string, kinds []problem.Kind, count int, seed uint64, own ...p
 	case count < len(kinds):
 		return set, phrase.Errorf("Choose from {1} to {2} problems, so that each kind appears.", len(kinds), homework.ProblemsMax)
 	}
+
 	seen := map[string]bool{}
 	for i := range uint64(count + repeatsMax) {
 		// Each kind's share is divided among its required cases in turn. A problem takes the case at its middle.
@@ -56,8 +58,10 @@ func Assign(title string, kinds []problem.Kind, count int, seed uint64, own ...p
 		if seen[p.String()] {
 			continue
 		}
+
 		seen[p.String()] = true
-		if set.Problems = append(set.Problems, p); len(set.Problems) == count {
+		set.Problems = append(set.Problems, p)
+		if len(set.Problems) == count {
 			set.Problems = append(set.Problems, own...)
 			return set, nil
 		}

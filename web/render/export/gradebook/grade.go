@@ -51,6 +51,7 @@ func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error)
 	if len(text) > megabytesMax<<20 {
 		return nil, tooMuch
 	}
+
 	b := &Book{Title: lang.Get("homework.untitled"), lang: lang, site: site}
 	var setIDs []string
 	sets := map[string]homework.Set{}
@@ -61,24 +62,30 @@ func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error)
 			if same := slices.IndexFunc(b.entries, e.repeats); same >= 0 {
 				e.original = b.entries[same]
 			} else {
-				sets[e.setID], setIDs = e.Set, append(setIDs, e.setID)
+				sets[e.setID] = e.Set
+				setIDs = append(setIDs, e.setID)
 			}
 		}
-		if b.entries = append(b.entries, e); len(b.entries) > linksMax {
+		b.entries = append(b.entries, e)
+		if len(b.entries) > linksMax {
 			return nil, tooMuch
 		}
 	}
 	if len(b.entries) == 0 {
 		return nil, phrase.Errorf("No result links found. Students get theirs after the last problem.")
 	}
+
 	setID := ""
 	for i, t := range rank(setIDs) {
 		set := sets[t.name]
 		b.Sets = append(b.Sets, titleOf(lang, set)+" ("+strconv.Itoa(t.count)+")")
 		if i == setIndex {
-			setID, b.Title, b.problems = t.name, titleOf(lang, set), set.Problems
+			setID = t.name
+			b.Title = titleOf(lang, set)
+			b.problems = set.Problems
 		}
 	}
+
 	for i, p := range b.problems {
 		solution, err := practice.Solve(p)
 		if err != nil {
@@ -86,6 +93,7 @@ func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error)
 		}
 		b.solutions = append(b.solutions, solution)
 	}
+
 	b.admit(setID)
 	return b, nil
 }
@@ -110,9 +118,11 @@ func (b *Book) admit(setID string) {
 				e.note = b.lang.Get("homework.same-name", "line", strconv.Itoa(namesakes[0].Line))
 				namesakes[0].note = b.lang.Get("homework.same-name", "line", strconv.Itoa(e.Line))
 			}
-			byName[name], b.graded = append(namesakes, e), append(b.graded, e)
+			byName[name] = append(namesakes, e)
+			b.graded = append(b.graded, e)
 		}
 	}
+
 	slices.SortStableFunc(b.graded, func(x, y *entry) int { return cmp.Compare(strings.ToLower(x.Name), strings.ToLower(y.Name)) })
 }
 

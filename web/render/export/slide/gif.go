@@ -52,6 +52,7 @@ func NewGIF(s Slide, speedup float64) (*GIF, error) {
 				stop = min(stop, marker.At)
 			}
 		}
+
 		planned, canFollow := playback.PlanLegs(s.Run, start, stop)
 		pacer := playback.Pacer{Runs: []*view.Run{s.Run}, Speed: playback.SpeedDefault, End: stop}
 		for t < stop {
@@ -64,6 +65,7 @@ func NewGIF(s Slide, speedup float64) (*GIF, error) {
 				return nil, phrase.Errorf("a GIF holds at most {1} seconds of motion: start later, or end by {2}",
 					strconv.Itoa(motionSecondsMax), scenario.FormatSpan(fits-fits%consensus.Millisecond))
 			}
+
 			legs := slices.Values(planned)
 			if !canFollow {
 				legs = pacer.Legs(t)
@@ -152,7 +154,8 @@ func FindChanges(old, next *image.RGBA) *image.RGBA {
 	var changed []image.Point
 	var bounds image.Rectangle
 	for y := range next.Rect.Dy() {
-		before, after := old.Pix[y*old.Stride:][:old.Stride], next.Pix[y*next.Stride:][:next.Stride]
+		before := old.Pix[y*old.Stride:][:old.Stride]
+		after := next.Pix[y*next.Stride:][:next.Stride]
 		for i := 0; i < len(after); i += 4 {
 			if binary.LittleEndian.Uint32(before[i:]) != binary.LittleEndian.Uint32(after[i:]) {
 				changed = append(changed, image.Pt(i/4, y))
@@ -160,6 +163,7 @@ func FindChanges(old, next *image.RGBA) *image.RGBA {
 			}
 		}
 	}
+
 	changes := image.NewRGBA(cmp.Or(bounds, image.Rect(0, 0, 1, 1)))
 	for _, p := range changed {
 		changes.SetRGBA(p.X, p.Y, next.RGBAAt(p.X, p.Y))

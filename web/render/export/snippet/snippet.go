@@ -91,11 +91,14 @@ func (f *Figure) iframe() string {
 
 // element returns the element <parley-play>, which shows a linked picture until its script loads.
 func (f *Figure) element(isJSX bool) string {
-	srcset, style := "srcset", func(css string) string { return ` style="` + css + `"` }
+	srcset := "srcset"
+	style := func(css string) string { return ` style="` + css + `"` }
 	if isJSX { // React rejects a style that is a string; the script sets the same styles
-		srcset, style = "srcSet", func(string) string { return "" }
+		srcset = "srcSet"
+		style = func(string) string { return "" }
 	}
 	narrow, wide := f.heights()
+
 	// The styles reserve the space, so that nothing jumps when the figure starts. They also override the page's rules for
 	// links and images: reveal.js positions its links, which would leave the picture no width.
 	image := `<img src="` + EscapeHTML(f.Picture) + `" alt="` + EscapeHTML(f.Title) + `" width="640" height="` + wide + `"` +
@@ -103,6 +106,7 @@ func (f *Figure) element(isJSX bool) string {
 	if f.PhonePicture != "" {
 		image = `<picture><source media="(max-width:599px)" ` + srcset + `="` + EscapeHTML(f.PhonePicture) + `" />` + image + `</picture>`
 	}
+
 	return `<parley-play` + f.attributesHTML() + style("display:block;position:relative;padding-top:"+HeightCSS(narrow, wide, "100%")) + `>
   <a href="` + EscapeHTML(f.Address) + `"` + style("position:static") + `>` + image + `</a>
 </parley-play>`

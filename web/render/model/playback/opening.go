@@ -95,9 +95,11 @@ func (in Introduction) Apply(setup *scenario.Setup) {
 	} else {
 		setup.ClientNames = FirstRun().Setup.ClientNames
 	}
+
 	if in.Latency > 0 {
 		const step = consensus.Millisecond / 10 // more digits would not fit into the setting's field
-		setup.Parameters[scenario.Latency], setup.Parameters[scenario.Jitter] = int64(in.Latency), int64(in.Latency/3/step*step)
+		setup.Parameters[scenario.Latency] = int64(in.Latency)
+		setup.Parameters[scenario.Jitter] = int64(in.Latency / 3 / step * step)
 	}
 }
 

@@ -130,7 +130,8 @@ func (p Pacer) legBetween(last view.Beat, next, t consensus.Time) Leg {
 
 // newLeg returns a leg at Speed, or a quiet one if that is allowed and faster.
 func (p Pacer) newLeg(from, to consensus.Time, mayHurry bool) Leg {
-	usual, hurried := p.Speed.realDuration(to-from), min(quietTimeMin+quietSlowdown*(to-from), quietTimeMax)
+	usual := p.Speed.realDuration(to - from)
+	hurried := min(quietTimeMin+quietSlowdown*(to-from), quietTimeMax)
 	if mayHurry && hurried < usual {
 		return Leg{From: from, To: to, RealTime: hurried, IsQuiet: true}
 	}
@@ -141,10 +142,12 @@ func (p Pacer) newLeg(from, to consensus.Time, mayHurry bool) Leg {
 // quorum and no repair lies ahead. A controller or monitor needs no quorum of replicas to act.
 func expectsProgress(run *view.Run, t consensus.Time) bool {
 	n := run.CountEventsUntil(t)
-	st, repairs := run.State(n), run.Index.EventsByMark[view.MarkRepair]
+	st := run.State(n)
+	repairs := run.Index.EventsByMark[view.MarkRepair]
 	if view.CountBefore(repairs, n) < len(repairs) || slices.ContainsFunc(st.Nodes, func(n trace.Node) bool { return n.Pause.IsSet() }) {
 		return true
 	}
+
 	_, _, hasNextBeat := run.BeatsAround(t)
 	clientWaits := slices.ContainsFunc(st.Clients, func(c trace.ClientState) bool { return c.HasRequest || c.Pause.IsSet() })
 	isIdle := !hasNextBeat && !clientWaits

@@ -143,9 +143,11 @@ func (d *Diagram) repeatsLabel(s *Step) bool {
 	if len(d.Steps) == 0 || !d.hasOnly(s, trace.Send, trace.Tally) {
 		return false
 	}
+
 	for i, end := d.Row(len(d.rowStarts) - 1); i < end; i++ {
 		if other := &d.Steps[i]; other.Kind == Work && other.Column == s.Column && !other.IsSilent(end) {
-			said, words := d.Words(d.run, d, other), d.Words(d.run, d, s)
+			said := d.Words(d.run, d, other)
+			words := d.Words(d.run, d, s)
 			return len(words) > 0 && !slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(said, w) })
 		}
 	}

@@ -64,8 +64,10 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 	cause := d.run.Event(in.event)
 	role := n.Role // before the step
 	isFromPeer := in.message != 0 && cause.Peer.IsNode()
+
 	// A node that starts reports what is on its disk, which is not a change.
 	isStart := in == input{} && d.run.Event(first).T == n.UpOrDownSince
+
 	var acked consensus.Index // the last uncommitted entry that the cause acknowledges for the first time
 	for i := first; i < end; i++ {
 		e := d.run.Event(i)
@@ -73,11 +75,13 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 			o.hasReason = true
 			o.reason = reason{e.RuleNumber(), int(e.Outcome())}
 		}
+
 		if isStart {
 			o.addLostEntries(n, e)
 		} else {
 			o.addChange(d, n, e)
 		}
+
 		switch {
 		case e.Kind == trace.Send && e.Peer.IsClient():
 			o.repliesTo = e.Peer
@@ -97,14 +101,17 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 				o.Count = count
 			}
 		}
+
 		d.state.Apply(e)
 	}
+
 	if acked > n.Commit && o.Count.Of == 0 && o.Decided.Len == 0 {
 		// A quorum that decides nothing is shown only with the label of the rule that holds the entry back.
 		if count := d.countCopies(n, role, cause.Peer, acked, end); !count.IsQuorum || o.hasReason {
 			o.Count = count
 		}
 	}
+
 	o.Count.IsNil = o.Count.Of > 0 && d.nilVoters.Has(n.ID)
 	o.Term = n.Term
 	o.IsLate = o.IsLate && !o.changesState && !o.hasReason
@@ -170,7 +177,8 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 	case trace.Term:
 		o.RaisesTerm = o.RaisesTerm || e.Term > n.Term
 	case trace.Role:
-		led, leads := IsLeading(d.run.Role(n.Role)), IsLeading(d.run.Role(e.Role()))
+		led := IsLeading(d.run.Role(n.Role))
+		leads := IsLeading(d.run.Role(e.Role()))
 		o.Leads = leads && !led
 		o.StepsDown = !leads && (led || o.StepsDown)
 	case trace.Replicas:
@@ -191,6 +199,7 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 			o.Replaced = Entries{Len: o.Replaced.Len + 1, Last: old, LastIndex: e.Index()}
 		}
 	}
+
 	o.changesState = true
 	if d.run.Presenter.IsDecision(e) {
 		o.addDecision(n, e)

@@ -46,11 +46,15 @@ func (x *accessIndex) add(run *Run, i int, e *trace.Event) {
 	if !run.traits.hasTimestamps {
 		return
 	}
-	n, registers := run.headState.Node(e.Node), &run.Index.registers
+
+	n := run.headState.Node(e.Node)
+	registers := &run.Index.registers
 	x.isOpening = x.isOpening && ContinuesStep(run, i)
 	begin := func(key trace.KeyID, value, needed int) {
-		x.all, x.isOpening = append(x.all, accessRecord{e.Peer, key, int32(value), needed, []uint32{uint32(i)}}), true
+		x.all = append(x.all, accessRecord{e.Peer, key, int32(value), needed, []uint32{uint32(i)}})
+		x.isOpening = true
 	}
+
 	switch {
 	case n == nil:
 	case e.Kind == trace.Register:
@@ -58,10 +62,13 @@ func (x *accessIndex) add(run *Run, i int, e *trace.Event) {
 			begin(registers.values[value].key, value, run.Quorums(run.headState).DecisionSize)
 		}
 	case e.Kind == trace.Rule:
-		request, link, read := run.Index.lastRequest(e.Peer), NetworkLink{e.Node, e.Peer}, [2]uint32{e.Seq(), uint32(n.BootCount)}
+		request := run.Index.lastRequest(e.Peer)
+		link := NetworkLink{e.Node, e.Peer}
+		read := [2]uint32{e.Seq(), uint32(n.BootCount)}
 		if request == nil || request.Seq != e.Seq() || x.lastReads[link] == read {
 			return
 		}
+
 		if command := run.Command(e.Peer, e.Seq()); run.Machine.IsRead(command) {
 			x.lastReads[link] = read
 			begin(registers.keyIDs.ID(run.Machine.Part(command)), 0, run.Quorums(run.headState).ElectionSize)
@@ -70,14 +77,20 @@ func (x *accessIndex) add(run *Run, i int, e *trace.Event) {
 		x.byMessage[accessMessage{e.Node, e.MessageKind(), e.D}] = len(x.all) - 1
 	case e.Kind == trace.Deliver && e.Flags&consensus.FlagReply != 0:
 		sent, _ := run.MessageEvents(run.Index.CauseOf(e.ID))
+
+		// A duplicate has a send number of its own, so the request is traced back to the original. The numbers must
+		// decrease, which ends the loop on any trace.
 		for sent >= 0 && run.Event(sent).Kind == trace.Duplicate && run.Event(sent).OriginalID() < run.Event(sent).ID {
 			sent, _ = run.MessageEvents(run.Event(sent).OriginalID())
 		}
 		if sent < 0 {
 			return
 		}
+
 		if k, ok := x.byMessage[accessMessage{e.Node, run.Event(sent).MessageKind(), run.Event(sent).D}]; ok {
 			a := &x.all[k]
+
+			// A coordinator that has restarted since the access began no longer waits for it, and a replica counts only once.
 			if len(a.replies) < a.needed && run.Event(int(a.replies[0])).T >= n.UpOrDownSince && !a.replicas(run, i).Has(e.Peer) {
 				a.replies = append(a.replies, uint32(i))
 			}

@@ -32,8 +32,12 @@ func (x *accountIndex) add(i int, e *trace.Event) {
 	if e.Kind != trace.Account {
 		return
 	}
-	id, counts := requestID{e.Peer, e.Seq()}, x.counts.After(i)
-	x.events, x.byWrite[id] = append(x.events, uint32(i)), append(x.byWrite[id], uint32(i))
+
+	id := requestID{e.Peer, e.Seq()}
+	x.events = append(x.events, uint32(i))
+	x.byWrite[id] = append(x.byWrite[id], uint32(i))
+
+	counts := x.counts.After(i)
 	counts.add(e.FormerFate(), -1)
 	counts.add(e.Fate(), 1)
 	x.counts.Add(i, counts)

@@ -65,10 +65,12 @@ func newDataIndex(run *Run) (x dataIndex) {
 	if run.Protocol.AllowsDuplicates() { // its nodes apply nothing: their logs are the data
 		return x
 	}
+
 	for _, typeOf := range builtin.Types {
 		if t := typeOf(); t.Info.Name == run.Machine.Name {
 			x.versions = []version{{}}
-			x.spacedMachines, x.recentMachines = map[int32]consensus.Machine{0: t.New()}, map[int32]consensus.Machine{}
+			x.spacedMachines = map[int32]consensus.Machine{0: t.New()}
+			x.recentMachines = map[int32]consensus.Machine{}
 		}
 	}
 	return x
@@ -81,6 +83,7 @@ func (x *dataIndex) add(run *Run, i int, e *trace.Event) {
 	if !changesData || n == nil || x.versions == nil || run.traits.hasRegisters {
 		return
 	}
+
 	h := &x.histories[e.Node]
 	before := h.at(i).version
 	v, index := before, e.Index()
@@ -93,6 +96,8 @@ func (x *dataIndex) add(run *Run, i int, e *trace.Event) {
 		v = x.snapshotVersion(n, index)
 	case e.IsRebuilt():
 		v = 0
+
+		// A log can hold a retried request twice, and only the first one takes effect.
 		var lastSeq [256]uint32
 		for _, c := range n.Log[:index] {
 			if c.Client == consensus.Clock || c.Seq > lastSeq[c.Client] {
@@ -104,12 +109,14 @@ func (x *dataIndex) add(run *Run, i int, e *trace.Event) {
 	case index < h.applied: // a repeated request cannot take a machine back, so the trace is wrong
 		v = unknownVersion
 	}
+
 	for len(h.byIndex) <= int(index) {
 		h.byIndex = append(h.byIndex, unknownVersion)
 	}
 	h.byIndex[index], h.applied = v, index
 	if v != before {
-		h.events, h.changes = append(h.events, uint32(i)), append(h.changes, copyChange{v, index})
+		h.events = append(h.events, uint32(i))
+		h.changes = append(h.changes, copyChange{v, index})
 	}
 }
 
@@ -221,12 +228,14 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 	if copies := x.cachedCopies[lineCount]; copies != nil {
 		return copies
 	}
+
 	st := run.State(eventCount)
 	copies := make([]Copy, len(st.Nodes))
 	x.cachedCopies[lineCount] = copies
 	if x.versions == nil {
 		return copies
 	}
+
 	topics := recentTopics(run, eventCount)
 	if run.traits.hasRegisters {
 		for i := range copies {
@@ -234,6 +243,7 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 		}
 		return copies
 	}
+
 	versions := make([]int32, len(st.Nodes))
 	for i := range st.Nodes {
 		change := x.histories[i+1].at(eventCount)
@@ -242,12 +252,14 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 		if change.version == unknownVersion || change.version == 0 && run.HasPlugin() || !run.Protocol.HasDuty(st.Nodes[i].ID, spec.Serves) {
 			continue
 		}
+
 		c := Copy{IsKnown: true, Index: change.index, machine: x.machine(change.version)}
 		for _, f := range c.machine.(consensus.Summarizer).Summary(topics, lineCount) {
 			c.Lines = append(c.Lines, DataLine{Name: f.Name, Value: run.TranslateMachineValue(f.Value)})
 		}
 		copies[i] = c
 	}
+
 	for i := range st.Nodes {
 		for k := range st.Nodes {
 			a, b := &st.Nodes[i], &st.Nodes[k]
@@ -256,6 +268,7 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 			if !bothUp || !bothKnown || x.leadsTo(versions[i], versions[k]) {
 				continue
 			}
+
 			// A node that is behind will catch up, unless it leads and its log lacks the write.
 			leaderLacksWrite := run.Role(b.Role).IsLeader && b.Term >= a.Term && b.LastIndex() < copies[i].Index &&
 				run.traits.leaderHasAllEntries

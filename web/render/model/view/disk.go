@@ -24,11 +24,13 @@ func (h *diskHistory) add(run *Run, n *trace.Node, i int, e *trace.Event) {
 	if e.Kind.IsNote() {
 		h.shownWrites = h.pendingWrites
 	}
+
 	switch e.Kind {
 	case trace.Write:
 		h.pendingWrites++
 	case trace.Sync:
-		h.pendingWrites, h.shownWrites = max(h.pendingWrites-1, 0), max(h.shownWrites-1, 0)
+		h.pendingWrites = max(h.pendingWrites-1, 0)
+		h.shownWrites = max(h.shownWrites-1, 0)
 	case trace.Commit:
 		h.commit = e.Index()
 	case trace.Crash:

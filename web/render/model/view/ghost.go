@@ -71,10 +71,14 @@ func (x *ghostIndex) trackRequest(run *Run, i int, e *trace.Event, client consen
 	if last == nil || last.Seq != e.Seq() {
 		return
 	}
+
 	requests := run.Index.RequestsOf(client)
-	request, key, command := requests[len(requests)-1], [2]uint32{uint32(client), last.Seq}, run.Command(client, last.Seq)
+	request := requests[len(requests)-1]
+	key := [2]uint32{uint32(client), last.Seq}
+	command := run.Command(client, last.Seq)
 	p, isProposed := x.proposals[key]
 	isFirstProposal := e.Kind == trace.Entry && !isProposed && e.Index() > run.Index.decidedUpTo
+
 	switch server := run.headState.Node(e.Peer); {
 	case e.Kind == trace.Retry && isProposed:
 		p.wasRetried = true

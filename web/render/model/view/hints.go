@@ -31,10 +31,12 @@ type hintHistory struct {
 func (h *hintHistory) add(run *Run, i int, e *trace.Event) {
 	if e.Kind == trace.Hint && !e.IsHintRemoved() {
 		h.open = append(h.open, len(h.events))
-		h.events, h.ends = append(h.events, uint32(i)), append(h.ends, 0)
+		h.events = append(h.events, uint32(i))
+		h.ends = append(h.ends, 0)
 		h.values = append(h.values, run.Index.registers.byBallot[e.Term])
 		return
 	}
+
 	open := h.open[:0]
 	for _, k := range h.open {
 		stored := run.Event(int(h.events[k]))

@@ -15,7 +15,8 @@ type History[T any] struct {
 
 // Add records that event i set the value. Events must be added in order.
 func (h *History[T]) Add(i int, value T) {
-	h.events, h.values = append(h.events, uint32(i)), append(h.values, value)
+	h.events = append(h.events, uint32(i))
+	h.values = append(h.values, value)
 }
 
 // After returns the value after the first n events, or the zero value if none of them set it.

@@ -87,27 +87,34 @@ type MessageRecord struct {
 // newIndex returns the index of a run without events.
 func newIndex(run *Run) Index {
 	x := Index{LeaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
-	x.data, x.registers = newDataIndex(run), newRegisterIndex()
-	x.accesses.byMessage, x.accesses.lastReads = map[accessMessage]int{}, map[NetworkLink][2]uint32{}
+	x.data = newDataIndex(run)
+	x.registers = newRegisterIndex()
+	x.accesses.byMessage = map[accessMessage]int{}
+	x.accesses.lastReads = map[NetworkLink][2]uint32{}
 	x.valueHues.ballots = map[consensus.Term]uint8{}
 	x.account.byWrite = map[requestID][]uint32{}
 	x.memberships.changes = map[consensus.Index][]MembershipChange{}
+
 	x.beats = []Beat{{}}
 	x.Meter = availability.NewMeter(run.Cluster())
 	x.proposalEvents = map[consensus.NodeID][]uint32{}
-	x.payload.progress, x.payload.transfers = map[NetworkLink]batch{}, map[NetworkLink]transfer{}
+	x.payload.progress = map[NetworkLink]batch{}
+	x.payload.transfers = map[NetworkLink]transfer{}
 	x.decidedAhead = map[consensus.Index]bool{}
+	x.Conflicts = map[int][2]trace.Cell{}
+	x.LackedEntries = map[int]trace.Cell{}
 	if run.Protocol.OptionIndexByPurpose(spec.PurposeFence) >= 0 {
-		x.ghosts.proposals, x.ghosts.lastReads = map[[2]uint32]proposal{}, map[string]servedRead{}
+		x.ghosts.proposals = map[[2]uint32]proposal{}
+		x.ghosts.lastReads = map[string]servedRead{}
 	}
+
 	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
 	x.acceptanceRule, _ = run.Protocol.Rule(run.Protocol.Name + ".chosen-by-quorum")
 	x.RetentionRule, _ = run.Protocol.Rule(run.Protocol.LogRetentionRule)
 	x.evidenceRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.EvidenceRule)
 	x.StatementRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.StatementRule)
 	x.decisionRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.DecisionRule)
-	x.Conflicts = map[int][2]trace.Cell{}
-	x.LackedEntries = map[int]trace.Cell{}
+
 	if x.evidenceRule != 0 {
 		x.synopsisRules = x.synopsisRules.With(x.evidenceRule)
 	}

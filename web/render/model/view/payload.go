@@ -47,6 +47,7 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		c.stepStart, c.nextRule, c.batches = i, i, c.batches[:0]
 	}
 	c.trackProgress(run, e)
+
 	m := x.Message(e.ID)
 	if e.Kind != trace.Send || m == nil {
 		return
@@ -58,10 +59,14 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		}
 		return
 	}
-	info, sender, cause := run.MessageInfo(e.MessageKind()), run.headState.Node(e.Node), x.Message(m.causeMessage)
+
+	info := run.MessageInfo(e.MessageKind())
+	sender := run.headState.Node(e.Node)
+	cause := x.Message(m.causeMessage)
 	if info == nil || sender == nil {
 		return
 	}
+
 	acknowledgesHeartbeat := e.Flags&consensus.FlagReply != 0 && cause != nil && cause.isHeartbeat
 	s := run.Presenter.Classify(run, Sending{
 		Event: e, HasCause: cause != nil, AnswersHeartbeat: acknowledgesHeartbeat,
@@ -69,10 +74,13 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		IsHeartbeat: (info.IsHeartbeat || acknowledgesHeartbeat) && e.Flags&(consensus.FlagPayload|consensus.FlagNo) == 0 && !IsLyingSend(e),
 	})
 	m.isHeartbeat, x.block.hasChanges = s.IsHeartbeat, s.IsStepNews
+
+	// A broadcast has one rule for all its messages.
 	if previous := c.previousInBroadcast(run, i, info); previous != nil {
-		m.Payload = previous.Payload // a broadcast has one rule for all its messages
+		m.Payload = previous.Payload
 		return
 	}
+
 	if e.Flags&consensus.FlagNo != 0 && run.traits.hasRegisters { // the rule that refuses has the promise in A
 		for k := c.stepStart; k < i; k++ {
 			if rule := run.Event(k); rule.Kind == trace.Rule && rule.Peer == e.Peer && !IsLyingSend(e) {
@@ -81,6 +89,7 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		}
 		return
 	}
+
 	switch info.Payload {
 	case spec.PayloadEntries:
 		if e.Flags&consensus.FlagPayload != 0 {
@@ -95,6 +104,7 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 	case spec.PayloadSnapshot:
 		m.Payload = c.chunk(run, i, info)
 	}
+
 	// A leader that writes in parallel sends a command before its log shows it.
 	mayPassOnRequest := info.Payload == spec.PayloadRequest || info.Payload == spec.PayloadEntries && e.Flags&consensus.FlagPayload != 0
 	if mayPassOnRequest && m.Payload.Count == 0 && cause != nil {
@@ -109,7 +119,8 @@ func (c *payloadIndex) trackProgress(run *Run, e *trace.Event) {
 	switch e.Kind {
 	case trace.Progress:
 		link := NetworkLink{e.Node, e.Peer}
-		before, now := c.progress[link], batch{e.Peer, e.MatchIndex(), e.NextIndex()}
+		before := c.progress[link]
+		now := batch{e.Peer, e.MatchIndex(), e.NextIndex()}
 		c.progress[link] = now
 		if before.end > 0 && now.first == before.first && now.end > before.end {
 			c.batches = append(c.batches, batch{e.Peer, before.end, now.end})
@@ -249,10 +260,12 @@ func (c *payloadIndex) chunk(run *Run, i int, info *spec.MessageInfo) payload {
 // returned without its node.
 func (run *Run) BallotLabel(m *MessageRecord) string {
 	sent := run.Event(int(m.SendEvent) - 1)
-	ballot, isRefusal := sent.Term, sent.Flags&consensus.FlagNo != 0
+	ballot := sent.Term
+	isRefusal := sent.Flags&consensus.FlagNo != 0
 	if isRefusal && run.traits.hasRegisters {
 		ballot = max(ballot, consensus.Term(m.Payload.Seq))
 	}
+
 	if run.traits.hasBallots {
 		return run.TermText(ballot)
 	}

@@ -130,7 +130,9 @@ func (s *Scale) Expand(compressed CompressedTime) consensus.Time {
 	if i < 0 {
 		return compressed
 	}
-	p, offset := s.quietPeriods[i], compressed-s.compressedStarts[i]
+
+	p := s.quietPeriods[i]
+	offset := compressed - s.compressedStarts[i]
 	if offset >= quietWidth {
 		return p.to + offset - quietWidth
 	}

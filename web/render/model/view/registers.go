@@ -73,8 +73,10 @@ func (x *registerIndex) add(run *Run, i int, e *trace.Event) {
 	case e.Kind == trace.Register:
 		key := x.keyIDs.Of(e)
 		if !slices.Contains(x.keys, key) {
-			x.keys, x.keyEvents = append(x.keys, key), append(x.keyEvents, uint32(i))
+			x.keys = append(x.keys, key)
+			x.keyEvents = append(x.keyEvents, uint32(i))
 		}
+
 		id := registerID{e.Node, key}
 		state := x.stateAt(id, i)
 		switch {
@@ -85,6 +87,7 @@ func (x *registerIndex) add(run *Run, i int, e *trace.Event) {
 		default:
 			state.promised = e.Term
 		}
+
 		x.record(id, i, state)
 		x.nodeEvents[e.Node] = append(x.nodeEvents[e.Node], uint32(i))
 	}
@@ -92,7 +95,8 @@ func (x *registerIndex) add(run *Run, i int, e *trace.Event) {
 
 // addAcceptance returns the value of an acceptance, which may be new.
 func (x *registerIndex) addAcceptance(run *Run, i int, e *trace.Event, key trace.KeyID) int32 {
-	number, writer := x.byBallot[e.Term], requestID{e.Peer, e.Seq()}
+	number := x.byBallot[e.Term]
+	writer := requestID{e.Peer, e.Seq()}
 	if v := &x.values[number]; number == 0 || v.key != key || v.writer != writer { // a wiped node can reuse a ballot
 		base := &x.values[x.byBallot[e.BaseBallot()]]
 		version := base.version
@@ -101,11 +105,13 @@ func (x *registerIndex) addAcceptance(run *Run, i int, e *trace.Event, key trace
 		} else if writer != base.writer {
 			version = run.Index.data.child(run, version, trace.Cell{Client: e.Peer, Seq: e.Seq()})
 		}
+
 		number = int32(len(x.values))
 		x.byBallot[e.Term] = number
 		x.values = append(x.values, registerValue{ballot: e.Term, key: key, writer: writer, version: version})
 		x.valueEvents = append(x.valueEvents, uint32(i))
 	}
+
 	if v := &x.values[number]; !acceptorsOf(run, v, i).Has(e.Node) {
 		v.acceptances = append(v.acceptances, uint32(i))
 	}
@@ -118,7 +124,9 @@ func (x *registerIndex) record(id registerID, i int, state registerState) {
 		h = new(registerHistory)
 		x.histories[id] = h
 	}
-	h.events, h.states = append(h.events, uint32(i)), append(h.states, state)
+
+	h.events = append(h.events, uint32(i))
+	h.states = append(h.states, state)
 }
 
 func (x *registerIndex) stateAt(id registerID, eventCount int) registerState {
@@ -203,14 +211,17 @@ func (run *Run) RegisterValue(number int32, eventCount int) Register {
 	if number == 0 {
 		return Register{IsEmpty: true}
 	}
+
 	v := &run.Index.registers.values[number]
 	r := Register{Key: run.Index.registers.keyIDs.Name(v.key), Acceptors: acceptorsOf(run, v, eventCount), Value: "?"}
 	r.Cell = trace.Cell{HasEntry: true, Term: v.ballot, Client: v.writer.client, Seq: v.writer.seq, Chosen: 2*r.Acceptors.Len() > run.Setup.Nodes}
+
 	if v.version != unknownVersion {
 		if lines := run.Index.data.machine(v.version).(consensus.Summarizer).Summary(nil, 1); len(lines) > 0 {
 			r.Value = lines[0].Value
 		} else {
-			r.Value, r.IsEmpty = run.Lang.Get("register.empty", "key", r.Key), true
+			r.Value = run.Lang.Get("register.empty", "key", r.Key)
+			r.IsEmpty = true
 		}
 	}
 	return r

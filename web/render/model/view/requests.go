@@ -31,6 +31,7 @@ func (x *Index) trackRequest(i int, e *trace.Event) {
 	if e.Node == consensus.Clock && e.Kind == trace.Invoke {
 		x.clockRequestEvents = append(x.clockRequestEvents, uint32(i))
 	}
+
 	if e.Kind == trace.Entry {
 		r := x.lastRequest(e.Peer)
 		isPending := r != nil && r.Seq == e.Seq() && r.EndEvent == 0
@@ -38,6 +39,7 @@ func (x *Index) trackRequest(i int, e *trace.Event) {
 			r.LogIndex = e.Index()
 		}
 	}
+
 	if !e.Node.IsClient() {
 		return
 	}
@@ -141,7 +143,9 @@ func (run *Run) ExampleRead(eventCount int, st *trace.State) (command string, no
 	if i < 0 {
 		return "", consensus.None
 	}
-	read, newest := &run.Machine.Commands[i], run.NewestValue(eventCount)
+
+	read := &run.Machine.Commands[i]
+	newest := run.NewestValue(eventCount)
 	for _, node = range st.NodesWhere(availability.IsRunning).Members() {
 		if !newest.Acceptors.Has(node) {
 			break
@@ -157,13 +161,16 @@ func (run *Run) ExampleWrite(eventCount, n int, client consensus.NodeID) string 
 	if m.Service.ReleaseCommand == "" {
 		n += len(run.diskCommands) // otherwise the write could be mistaken for an entry of the initial logs
 	}
+
 	write := m.ExampleWrite(uint32(n), client)
-	first, release := m.Command(write), m.Command(m.Service.ReleaseCommand)
+	first := m.Command(write)
+	release := m.Command(m.Service.ReleaseCommand)
 	if first != nil && first.Overwrites && run.traits.hasTimestamps {
 		words := strings.Fields(write) // timestamps only matter among writes to the same key
 		words[1] = first.Params[0].Example
 		write = strings.Join(words, " ")
 	}
+
 	if release == nil && len(m.MemberWrites) > 1 && first == m.Command(m.MemberWrites[0]) {
 		// A command that members send only once claims a name, and the few names of the load are soon taken.
 		return m.MemberWrite(1, "x"+strconv.Itoa(n))
@@ -174,6 +181,7 @@ func (run *Run) ExampleWrite(eventCount, n int, client consensus.NodeID) string 
 	if release == nil {
 		return first.Example()
 	}
+
 	if expiries := CountBefore(run.Index.clockRequestEvents, eventCount); expiries > 0 {
 		for _, r := range run.Index.Requests {
 			if r.Client.IsClient() && r.InvokeEvent < run.Index.clockRequestEvents[expiries-1] {
@@ -181,6 +189,7 @@ func (run *Run) ExampleWrite(eventCount, n int, client consensus.NodeID) string 
 			}
 		}
 	}
+
 	cycle := [...]*consensus.CommandInfo{first, m.Command(m.Service.GrantCommand), release}
 	return cycle[max(n-1, 0)%len(cycle)].Example()
 }

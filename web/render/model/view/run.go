@@ -60,16 +60,20 @@ func (run *Run) Open(protocol *spec.Protocol, machine *consensus.MachineInfo, se
 	if machine == nil {
 		machine = &consensus.MachineInfo{}
 	}
+
 	*run = Run{
 		Protocol: protocol, Machine: machine, Setup: setup, Lang: run.Lang, forkCount: run.forkCount + 1,
 		checkpointSpacing: threshold.Of(checkpointSpacingMin, 16), cachedState: new(trace.State), cachedEventCount: -1,
 	}
-	run.Presenter, run.traits = presenterFor(protocol), traitsOf(protocol)
+	run.Presenter = presenterFor(protocol)
+	run.traits = traitsOf(protocol)
 	run.SetLanguage(run.Lang)
+
 	run.headState = run.Cluster().NewState()
 	run.checkpoints = append(run.checkpoints, run.headState.Clone())
 	run.Index = newIndex(run)
 	run.Presenter.Reset(run)
+
 	if len(setup.Disks) > 0 {
 		run.diskCommands = map[requestID]string{}
 		setup.VisitStoredCommands(func(client consensus.NodeID, seq uint32, command string) {

@@ -32,6 +32,7 @@ const (
 // recordMark records the mark that event i causes on the scrubber, if any.
 func (x *Index) recordMark(run *Run, i int, e *trace.Event) {
 	add := func(kind MarkKind) { x.EventsByMark[kind] = append(x.EventsByMark[kind], uint32(i)) }
+
 	if availability.IsFault(e) || e.Kind == trace.Option || e.Kind == trace.Switch {
 		x.Disturbances.Add(i, e.T)
 	}
@@ -39,10 +40,12 @@ func (x *Index) recordMark(run *Run, i int, e *trace.Event) {
 		add(MarkFault)
 		return
 	}
+
 	switch e.Kind {
 	case trace.Wake, trace.Heal, trace.Byzantine:
 		add(MarkRepair)
 	case trace.Partition:
+		// A partition has an event for each group, and the first of a real partition has returned above as a fault.
 		if e.Group() == 0 { // an empty first group heals the partition
 			add(MarkRepair)
 		}
@@ -55,6 +58,7 @@ func (x *Index) recordMark(run *Run, i int, e *trace.Event) {
 			add(MarkElection)
 		}
 	case trace.Commit, trace.Chosen:
+		// Every node reports the same index in turn, and only the first one gets a mark.
 		if c := e.Index(); c > x.highestCommit {
 			x.highestCommit = c
 			add(MarkCommit)

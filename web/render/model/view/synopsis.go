@@ -65,27 +65,33 @@ type block struct {
 func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event) {
 	b := &x.block
 	x.removePreview()
+
 	if !IsEffect(e.Kind) {
 		// The step in which a node exits gives the reason, even if it changes nothing else.
 		if e.Kind == trace.Crash && e.Exit() == trace.ExitStopped && len(b.pendingEvents) > 0 && run.Event(i-1).Node == e.Node {
 			b.hasChanges, b.hasNotableRule = true, true
 		}
+
 		x.closeBlock(run)
 		if c := x.classOutsideBlock(run, i, e); c != ClassDetail {
 			x.addLine(run, i, c)
 			if c != ClassLoss {
 				x.addBeat(e.T, e.T)
 			}
+
+			// After a fault or a changed setting, an attempt that the synopsis already has is news again.
 			if c == ClassFault || c == ClassSetting {
 				clear(x.attemptsInSynopsis)
 			}
 		}
 		return
 	}
+
 	if !ContinuesStep(run, i) || run.Event(i-1).Kind.IsReport() {
 		x.closeBlock(run)
 		b.at, b.followsBoot = e.T, isFirstAfterBoot(run, i)
 	}
+
 	if run.HasPlugin() && !b.followsBoot {
 		if c := classWithoutRules(run, e); c != ClassDetail {
 			x.addLine(run, i, c)

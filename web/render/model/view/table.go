@@ -71,16 +71,20 @@ func (run *Run) Table(eventCount, columnCount int) *Table {
 	if x.cachedTable != nil && x.cachedTableKey == [2]int{eventCount, columnCount} {
 		return x.cachedTable
 	}
-	t, topics := &Table{Deletions: map[consensus.NodeID]consensus.RuleNumber{}}, recentTopics(run, eventCount)
+
+	t := &Table{Deletions: map[consensus.NodeID]consensus.RuleNumber{}}
 	x.cachedTable, x.cachedTableKey = t, [2]int{eventCount, columnCount}
 	t.HasTimestamps = run.traits.hasTimestamps
+
+	topics := recentTopics(run, eventCount)
 	copies := run.Copies(eventCount, itemsMax)
 	for i, c := range copies {
 		id, isBehind := consensus.NodeID(i+1), false
 		for _, item := range run.storedItems(eventCount, id, c, topics) {
 			k := slices.IndexFunc(t.Columns, func(c Column) bool { return c.key == item.key })
 			if k < 0 {
-				k, t.Columns = len(t.Columns), append(t.Columns, Column{make([]Item, len(copies)), item.key})
+				k = len(t.Columns)
+				t.Columns = append(t.Columns, Column{make([]Item, len(copies)), item.key})
 			}
 			t.Columns[k].Items[i] = item
 			isBehind = isBehind || item.Expected != ""
@@ -89,9 +93,12 @@ func (run *Run) Table(eventCount, columnCount int) *Table {
 			t.Deletions[id] = run.deletingRule(eventCount, id)
 		}
 	}
+
 	if !run.IsPipeline() {
 		slices.SortFunc(t.Columns, func(a, b Column) int { return strings.Compare(a.key, b.key) })
 	}
+
+	// A missed item adds more than the most recent topic can, so it always outranks recency.
 	ranks := make([]int, len(t.Columns))
 	for k, c := range t.Columns {
 		if i := slices.IndexFunc(topics, func(topic string) bool { return strings.EqualFold(topic, c.key) }); i >= 0 {
@@ -103,12 +110,15 @@ func (run *Run) Table(eventCount, columnCount int) *Table {
 			}
 		}
 	}
+
+	// Of the columns with the lowest rank, the last one goes first.
 	for ; len(t.Columns) > columnCount; t.Omitted++ {
 		k, lowest := len(ranks)-1, slices.Min(ranks)
 		for ranks[k] != lowest {
 			k--
 		}
-		t.Columns, ranks = slices.Delete(t.Columns, k, k+1), slices.Delete(ranks, k, k+1)
+		t.Columns = slices.Delete(t.Columns, k, k+1)
+		ranks = slices.Delete(ranks, k, k+1)
 	}
 	return t
 }
@@ -156,17 +166,22 @@ func (run *Run) replayedItems(eventCount int, id consensus.NodeID, applied Copy,
 	if applied.Index > n.LastIndex() { // the log was truncated, and the machine is not rebuilt yet
 		applied = Copy{machine: empty}
 	}
-	stored, inLog := applied.machine.Clone(), map[requestID]bool{}
+
+	stored := applied.machine.Clone()
+	inLog := map[requestID]bool{}
 	for i, c := range n.Log {
 		if i >= int(applied.Index) && c.Client != consensus.None && !inLog[requestID{c.Client, c.Seq}] {
 			stored.Apply([]byte(run.CellCommand(c)))
 		}
 		inLog[requestID{c.Client, c.Seq}] = true
 	}
+
 	items = run.itemsOf(stored, topics)
-	appliedItems, initialItems := run.itemsOf(applied.machine, topics), run.itemsOf(empty, topics)
+	appliedItems := run.itemsOf(applied.machine, topics)
+	initialItems := run.itemsOf(empty, topics)
 	for i, item := range items {
-		items[i].IsPending, items[i].IsInitial = !item.isIn(appliedItems), item.isIn(initialItems)
+		items[i].IsPending = !item.isIn(appliedItems)
+		items[i].IsInitial = item.isIn(initialItems)
 	}
 
 	// A missed write counts only if its effect is also in the result of all acknowledged writes: it may be overwritten.
@@ -196,7 +211,8 @@ func addMissedItems(items, wanted, acknowledged, surviving []Item) []Item {
 			continue
 		}
 		if i := slices.IndexFunc(items, func(o Item) bool { return o.key == want.key }); i >= 0 {
-			items[i].Expected, items[i].IsLost = want.Value, !want.isIn(surviving)
+			items[i].Expected = want.Value
+			items[i].IsLost = !want.isIn(surviving)
 		} else {
 			items = append(items, Item{Name: want.Name, Expected: want.Value, IsLost: !want.isIn(surviving), key: want.key})
 		}

@@ -19,17 +19,22 @@ func (x *Index) trackConflict(run *Run, i int, e *trace.Event) {
 	if e.Kind != trace.Violation || !IsAboutLogIndex(run, e) {
 		return
 	}
-	if node, peer := run.headState.Node(e.Node), run.headState.Node(e.Peer); node != nil && peer != nil {
-		a, b := node.At(e.Index()), peer.At(e.Index())
-		k := slices.IndexFunc(x.Decisions, func(d Decision) bool { return d.LogIndex >= e.Index() })
-		wasCommitted := b.HasEntry && k >= 0 && run.Event(int(x.Decisions[k].Event)).Node == e.Peer
-		isLaterLeader := run.Role(node.Role).IsLeader && node.Term > b.Term && run.traits.leaderHasAllEntries
-		lacksEntry := e.Index() > node.SnapshotIndex && (!a.HasEntry || !EqualCommand(a, b))
-		if wasCommitted && isLaterLeader && lacksEntry {
-			x.LackedEntries[i] = b
-		}
-		if a.HasEntry && b.HasEntry && a.Term == b.Term && !EqualCommand(a, b) {
-			x.Conflicts[i] = [2]trace.Cell{a, b}
-		}
+	node := run.headState.Node(e.Node)
+	peer := run.headState.Node(e.Peer)
+	if node == nil || peer == nil {
+		return
+	}
+
+	a, b := node.At(e.Index()), peer.At(e.Index())
+	k := slices.IndexFunc(x.Decisions, func(d Decision) bool { return d.LogIndex >= e.Index() })
+	wasCommitted := b.HasEntry && k >= 0 && run.Event(int(x.Decisions[k].Event)).Node == e.Peer
+	isLaterLeader := run.Role(node.Role).IsLeader && node.Term > b.Term && run.traits.leaderHasAllEntries
+	lacksEntry := e.Index() > node.SnapshotIndex && (!a.HasEntry || !EqualCommand(a, b))
+	if wasCommitted && isLaterLeader && lacksEntry {
+		x.LackedEntries[i] = b
+	}
+
+	if a.HasEntry && b.HasEntry && a.Term == b.Term && !EqualCommand(a, b) {
+		x.Conflicts[i] = [2]trace.Cell{a, b}
 	}
 }

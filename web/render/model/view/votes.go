@@ -61,7 +61,8 @@ func (x *voteIndex) recentReplies(at Cursor) []uint32 {
 // Acks returns the nodes that a leader or proposer knows to have its entry at index i, including itself. More may have
 // the entry while their replies are in flight or lost.
 func (run *Run) Acks(at Cursor, leader *trace.Node, i consensus.Index) consensus.NodeSet {
-	acks, ballot := consensus.SetOf(leader.ID), run.ShownTerm(at, leader)
+	acks := consensus.SetOf(leader.ID)
+	ballot := run.ShownTerm(at, leader)
 	if !run.traits.decidesSlotsSeparately {
 		for k, peer := range leader.Peers {
 			if peer.Match >= i {
@@ -70,6 +71,7 @@ func (run *Run) Acks(at Cursor, leader *trace.Node, i consensus.Index) consensus
 		}
 		return acks
 	}
+
 	for _, k := range run.Index.recentReplies(at) {
 		if e := run.Event(int(k)); e.Node == leader.ID && e.Term == ballot && e.Slot() == i && e.T >= leader.UpOrDownSince {
 			acks.Add(e.Peer)
@@ -106,14 +108,17 @@ func (run *Run) ReceivedVotes(at Cursor, n *trace.Node) (best BlockVotes) {
 		if e.Node != n.ID || e.Term != n.Term || e.T < n.UpOrDownSince {
 			continue
 		}
+
 		b, kind := blocks[e.ValueHash()], e.Outcome()
-		b.Block, b.IsNil = trace.Cell{Client: e.Peer, Seq: e.Seq()}, kind == spec.PrevoteNil || kind == spec.PrecommitNil
+		b.Block = trace.Cell{Client: e.Peer, Seq: e.Seq()}
+		b.IsNil = kind == spec.PrevoteNil || kind == spec.PrecommitNil
 		if kind == spec.Prevote || kind == spec.PrevoteNil {
 			b.Prevotes.Add(e.Signer())
 		} else {
 			b.Precommits.Add(e.Signer())
 		}
 		blocks[e.ValueHash()] = b
+
 		if cmp.Or(b.Precommits.Len()-best.Precommits.Len(), b.Prevotes.Len()-best.Prevotes.Len()) > 0 {
 			best = b
 		}
@@ -157,12 +162,14 @@ func (run *Run) RoundVotes(at Cursor, st *trace.State) (blocks []BlockVotes, las
 	x := &run.Index.voteIndex
 	end := CountBefore(x.signedEvents, at.Events)
 	events := x.signedEvents[max(end-eventsMax, 0):end]
+
 	var round consensus.Term
 	for _, i := range events {
 		e := run.Event(int(i))
 		if e.Term <= round || e.RuleNumber() != x.StatementRule || consensus.NodeID(e.A) != e.Node { // a liar may claim any round
 			continue
 		}
+
 		// One node that has decided alone and gone ahead must not hide the round that the others are in.
 		height := e.Term / spec.RoundsPerHeight
 		arrived := st.NodesWhere(func(n *trace.Node) bool { return n.Term/spec.RoundsPerHeight >= height })
@@ -170,17 +177,22 @@ func (run *Run) RoundVotes(at Cursor, st *trace.State) (blocks []BlockVotes, las
 			round = e.Term
 		}
 	}
+
 	for _, i := range events {
 		e := run.Event(int(i))
 		if e.Term != round {
 			continue
 		}
+
 		k := slices.IndexFunc(blocks, func(b BlockVotes) bool { return b.hash == e.C })
 		if k < 0 {
-			k, blocks = len(blocks), append(blocks, BlockVotes{Block: trace.Cell{Client: e.Peer, Seq: e.Seq()}, round: round, hash: e.C})
+			k = len(blocks)
+			blocks = append(blocks, BlockVotes{Block: trace.Cell{Client: e.Peer, Seq: e.Seq()}, round: round, hash: e.C})
 		}
+
 		b, kind := &blocks[k], e.Outcome()
-		b.IsNil, last = kind == spec.PrevoteNil || kind == spec.PrecommitNil, e.T
+		b.IsNil = kind == spec.PrevoteNil || kind == spec.PrecommitNil
+		last = e.T
 		switch {
 		case e.RuleNumber() == x.decisionRule:
 			b.IsDecided = true
@@ -191,6 +203,7 @@ func (run *Run) RoundVotes(at Cursor, st *trace.State) (blocks []BlockVotes, las
 			b.Precommits.Add(consensus.NodeID(e.A))
 		}
 	}
+
 	if slices.ContainsFunc(blocks, func(b BlockVotes) bool { return b.IsDecided }) {
 		blocks = slices.DeleteFunc(blocks, func(b BlockVotes) bool { return b.IsNil })
 	}

@@ -30,25 +30,33 @@ func (p *Cache) Draw(l *display.List, w, h float64, s *view.Scene) {
 	d := drawing{base}
 	d.Em = math.Floor(display.Clamp(min(w/24, h/heightInEms), 11, 20))
 	em, lang := d.Em, s.Run.Lang
-	width, top := min(w-8, 36*em), max(0, h-heightInEms*em)/2+.5*em
+	width := min(w-8, 36*em)
+	top := max(0, h-heightInEms*em)/2 + .5*em
 	left := (w - width) / 2
-	if nodes := d.State.Nodes; len(nodes) != 1 || !nodes[0].Up { // a single node is no part of the story
+
+	// A single node is no part of the story, unless it is down.
+	if nodes := d.State.Nodes; len(nodes) != 1 || !nodes[0].Up {
 		for i := range nodes {
 			d.DrawNode(&nodes[i], display.Pt(w/2+(float64(i)-float64(len(nodes)-1)/2)*2.3*em, top+em), em, 0, false)
 		}
 		top += 2.5 * em
 	}
+
 	c := shape.CacheAt(m, max(1, int(width/(8*em))))
 	if c.State == nil {
 		d.Write(lang.Get("cache.unknown"), display.Pt(w/2, h/2), width, em, display.Style{Fill: d.Dim})
 		p.Targets = d.Finish()
 		return
 	}
+
 	database := display.Box{X: left + .035*width, Y: top, W: .43 * width, H: 4.4 * em}
 	cache := database
 	cache.X = left + .535*width
 	d.holder(database, d.Dim, lang.Get("cache.database"), c.Database, 0)
-	title, color, token := lang.Get("stage.cache"), d.Dim, uint32(0)
+
+	title := lang.Get("stage.cache")
+	color := d.Dim
+	token := uint32(0)
 	if c.Item.IsLeased {
 		token = c.Item.Token
 	}
@@ -66,16 +74,20 @@ func (p *Cache) Draw(l *display.List, w, h float64, s *view.Scene) {
 		b := column(i)
 		d.AddTarget(client.ID, b, client.Value, func() { d.holder(b, d.Faint, d.Run.Name(client.ID), client.Value, client.Token) })
 	}
+
+	const stepPitchInEms = 1.7
 	y := top + 12.4*em
-	rows := max(1, 1+int((h-y-.8*em)/(1.7*em)))
+	rows := max(1, 1+int((h-y-.8*em)/(stepPitchInEms*em)))
 	for _, step := range c.Steps[max(0, len(c.Steps)-rows):] {
 		d.drawStep(step, display.BoxAround(display.Pt(column(step.Column).Center().X, y), display.Pt(.98*pitch, 1.5*em)))
-		y += 1.7 * em
+		y += stepPitchInEms * em
 	}
+
 	if len(c.Steps) > 0 {
 		last := c.Steps[len(c.Steps)-1]
 		d.drawAccess(last, column(last.Column), database, cache)
 	}
+
 	p.Targets = d.Finish()
 }
 
@@ -118,15 +130,19 @@ func (d *drawing) drawAccess(step shape.CacheStep, client, database, cache displ
 	if verb == "fetch" || verb == "update" {
 		store = database
 	}
-	from, to := display.Pt(client.Center().X, client.Y-3), display.Pt(store.Center().X, store.Y+store.H+5)
+	from := display.Pt(client.Center().X, client.Y-3)
+	to := display.Pt(store.Center().X, store.Y+store.H+5)
 	from.X, to.X = .8*from.X+.2*to.X, .2*from.X+.8*to.X
 	if slices.Contains([]string{"get", "lease", "fetch"}, verb) {
 		from, to = to, from
 	}
-	color, back := d.TextOfHue(view.NamedHue(step.Value)), from.Sub(to).Unit().Times(.8*d.Em)
+
+	color := d.TextOfHue(view.NamedHue(step.Value))
+	back := from.Sub(to).Unit().Times(.8 * d.Em)
 	base, side := to.Add(back), back.TurnRight().Times(.45)
 	d.Line(display.Style{Stroke: color, Width: 2.5}, from.X, from.Y, base.X, base.Y)
 	d.Poly(display.Style{Fill: color}, display.Closed, to, base.Add(side), base.Sub(side))
+
 	if step.IsRefused {
 		d.Cross(display.Style{Stroke: d.Danger, Width: 3}, display.Lerp(from, to, .5), d.Em/2)
 	}

@@ -35,6 +35,7 @@ func (p *Chain) Draw(l *display.List, w, h float64, s *view.Scene) {
 	h = d.H
 	c, lang, em := &p.chain, s.Run.Lang, d.Em
 	c.Seek(m)
+
 	rows := slices.Clone(c.Blocks[c.Height])
 	if len(rows) > 2 {
 		rows = slices.DeleteFunc(rows, func(b *shape.Block) bool { return b.Backers.Len() == 0 })
@@ -46,44 +47,63 @@ func (p *Chain) Draw(l *display.List, w, h float64, s *view.Scene) {
 	if undecided.Backers.Len() > 0 {
 		rows = append(rows, undecided)
 	}
-	width, count := min(w, 52*em), float64(max(2, len(rows)))
-	left, pitch, caption := (w-width)/2, min(h/count, 12*em), display.Style{Fill: d.Dim}
-	parent := display.BoxAround(display.Pt(left+.09*width, h/2), display.Pt(.15*width, 3.6*em))
+
+	const cardHeightInEms = 3.6
+	width := min(w, 52*em)
+	count := float64(max(2, len(rows)))
+	left := (w - width) / 2
+	pitch := min(h/count, 12*em)
+	caption := display.Style{Fill: d.Dim}
+	parent := display.BoxAround(display.Pt(left+.09*width, h/2), display.Pt(.15*width, cardHeightInEms*em))
+
 	for i, b := range rows {
 		y := h/2 + (float64(i)-(count-1)/2)*pitch - .8*em
-		box := display.BoxAround(display.Pt(left+.35*width, y+.4*em), display.Pt(.22*width, 3.6*em))
+		box := display.BoxAround(display.Pt(left+.35*width, y+.4*em), display.Pt(.22*width, cardHeightInEms*em))
 		nodes := display.Box{X: left + .48*width, Y: y, W: .51 * width}
 		d.drawBackers(b, c.NilVotes[c.Height], nodes)
 		if b == undecided {
 			d.Write(lang.Get("chain.none"), display.Pt(box.Center().X, y), box.W, em, caption)
 			continue
 		}
+
 		hue, isOpen := s.Run.ValueHue(b.Entry), b.Decided.Len() == 0
 		fill, ink := d.ColorsOfHue(hue)
-		frame, link, status := display.Style{Fill: fill}, d.Outline(fill, isOpen), lang.Get("chain.decided-by", "n", strconv.Itoa(b.Decided.Len()), "all", strconv.Itoa(len(d.State.Nodes)))
+		frame := display.Style{Fill: fill}
+		link := d.Outline(fill, isOpen)
+		status := lang.Get("chain.decided-by", "n", strconv.Itoa(b.Decided.Len()), "all", strconv.Itoa(len(d.State.Nodes)))
 		if isOpen {
-			frame, ink, status = link, d.TextOfHue(hue), lang.Get("chain.proposed")
+			frame = link
+			ink = d.TextOfHue(hue)
+			status = lang.Get("chain.proposed")
 		} else {
 			link.Width *= 2
 		}
+
 		d.Line(link, parent.X+parent.W-1, h/2, box.X+1, box.Center().Y)
 		d.Card(box, frame, ink, wording.EntryLabel(s.Run, b.Entry), status)
 		round := lang.Get("chain.round", "height", strconv.Itoa(c.Height), "round", strconv.Itoa(b.Round))
 		d.Write(round, display.Pt(box.Center().X, box.Y-.9*em), .26*width, .9*em, caption)
 	}
-	title, detail, hue := lang.Get("chain.genesis"), "", 0
+
+	title := lang.Get("chain.genesis")
+	detail := ""
+	hue := 0
 	for _, b := range c.Blocks[c.Height-1] {
 		if b.Decided.Len() > 0 {
-			title, detail, hue = wording.EntryLabel(s.Run, b.Entry), lang.Get("scene.height", "n", strconv.Itoa(c.Height-1)), s.Run.ValueHue(b.Entry)
+			title = wording.EntryLabel(s.Run, b.Entry)
+			detail = lang.Get("scene.height", "n", strconv.Itoa(c.Height-1))
+			hue = s.Run.ValueHue(b.Entry)
 			d.Line(d.Outline(d.Dim, false), 0, h/2, parent.X, h/2)
 		}
 	}
 	fill, ink := d.ColorsOfHue(hue)
 	d.Card(parent, display.Style{Fill: fill}, ink, title, detail)
+
 	if c.IsForked {
 		y := h/2 + (1-count/2)*pitch
 		d.Write(lang.Get("chain.fork"), display.Pt(left+.6*width, y), .76*width, 1.15*em, display.Style{Fill: d.Danger, Bold: true})
 	}
+
 	p.Targets = d.Finish()
 }
 
@@ -95,6 +115,7 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 	hue := d.Run.ValueHue(b.Entry)
 	r := min(1.5*em, .27*step)
 	fill, ink := d.ColorsOfHue(hue)
+
 	if b.Received != nil && b.Backers.Minus(b.Decided).Len() > 0 {
 		legend := lang.Get("chain.prevotes")
 		if b.HasPrecommits {
@@ -103,16 +124,20 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 		d.Circle(display.Style{Fill: fill}, display.Pt(row.X+step/2-r, row.Y-2.3*em), em/4)
 		d.Label(display.Style{Fill: d.Dim, FontSize: uint8(.9*em + .5)}, row.X+step/2-r+.6*em, row.Y-2*em, legend)
 	}
+
 	for i, id := range b.Backers.Members() {
-		n, p := d.State.Node(id), display.Pt(row.X+(float64(i)+.5)*step, row.Y)
+		n := d.State.Node(id)
+		p := display.Pt(row.X+(float64(i)+.5)*step, row.Y)
 		if n == nil {
 			continue
 		}
+
 		d.DrawNode(n, p, r, hue, b.Decided.Has(id))
 		if timer, isSet := d.Run.ArcTimer(n); isSet && !b.Decided.Has(id) {
 			left := float64(timer.FractionLeft(d.Scene.Cursor.T)) / trace.Whole
 			d.Arc(display.Style{Stroke: fill.WithAlpha(.5), Width: 2}, p, r+em/4, -math.Pi/2, (2*left-.5)*math.Pi)
 		}
+
 		y := p.Y + r + .8*em
 		say := func(text string, color display.RGBA) {
 			d.Write(text, display.Pt(p.X, y), step+2, .9*em, display.Style{Fill: color, Bold: true})
@@ -130,6 +155,7 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 				say(lang.Get("chain.locked"), d.TextOfHue(hue))
 			}
 		}
+
 		switch {
 		case n.Lies != nil:
 			say(lang.Get("scene.lies"), d.Danger)

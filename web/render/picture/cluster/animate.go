@@ -64,17 +64,20 @@ func Animate(s view.Scene, w, h float64, m Animation) ([]byte, error) {
 	if m.From < 0 || m.Until <= m.From {
 		return nil, errors.New("an animation needs a time range that ends after it starts")
 	}
+
 	if m.Duration == 0 {
 		m.Duration = max(movingDurationMin, min(movingDurationMax, (m.Until-m.From)*movingSlowdown))
 	}
 	s.Selected, s.Hover = view.Pick{T: picture.NoTime}, view.Pick{T: picture.NoTime}
 	s.Frontier = m.Until
+
 	a := animation{options: &m, scene: s, w: w, h: h, fullHeight: h}
 	for _, subtitle := range m.Subtitles {
 		a.fullHeight = max(a.fullHeight, h+float64(len(a.wrapSubtitle(subtitle.Text))+1)*subtitleLineHeight)
 		m.Until = max(m.Until, subtitle.At+1) // see planPace
 	}
 	a.planPace()
+
 	var err error
 	picture := display.RenderSVG(w, a.fullHeight, m.Document, func(out *display.SVGPrinter, dark bool) {
 		a.SVGPrinter = out
@@ -138,7 +141,8 @@ func (a *animation) printShapes(shapes []display.Shape) {
 // printMovingParts collects what moves in the time range and prints it. It fails if that exceeds a bound.
 func (a *animation) printMovingParts() error {
 	run := a.scene.Run
-	first, end := run.CountEventsUntil(a.options.From), run.CountEventsUntil(a.options.Until)
+	first := run.CountEventsUntil(a.options.From)
+	end := run.CountEventsUntil(a.options.Until)
 	if end-first > movingEventsMax {
 		return phrase.Errorf("this time range has more than {1} events: choose a shorter one", movingEventsMax)
 	}
@@ -146,6 +150,8 @@ func (a *animation) printMovingParts() error {
 	if err != nil {
 		return err
 	}
+
+	// An animation cannot move its nodes, so those that are added later have their places from the start.
 	a.cluster.nodeCountMin = run.NodesAfter(end)
 	a.scene.Cursor = run.CursorAt(a.options.Until)
 	d := a.cluster.Prepare(nil, a.w, a.h, &a.scene)

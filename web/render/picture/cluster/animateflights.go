@@ -44,10 +44,12 @@ func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*f
 		tracks = append(tracks, track)
 		inFlightByID[f.ID] = track
 	}
+
 	first := run.CountEventsUntil(from)
 	for _, f := range run.State(first).Messages {
 		beginTrack(f, from)
 	}
+
 	for i := first; i < endEvent && len(tracks) <= MovingMessagesMax; i++ {
 		e := run.Event(i)
 		track := inFlightByID[e.ID]
@@ -73,6 +75,7 @@ func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*f
 			delete(inFlightByID, e.ID)
 		}
 	}
+
 	if len(tracks) > MovingMessagesMax {
 		return nil, phrase.Errorf(
 			"this time range has more than {1} messages, too many to animate: choose a shorter one",
@@ -98,6 +101,7 @@ func (a *animation) printFlights(tracks []*flightTrack) {
 			}
 		})
 	}
+
 	a.shapesAt(run.CursorAt(a.options.Until), func(d *Drawing) {
 		d.planPills(all)
 		finish := func(draw func()) {
@@ -107,6 +111,7 @@ func (a *animation) printFlights(tracks []*flightTrack) {
 			a.text("</g>\n")
 		}
 		radius := func(m *flight) float64 { return m.markRadius(messageScale(0, d.NodeRadius)) }
+
 		for _, pills := range [...]bool{false, true} {
 			for i := range all {
 				m, f := &all[i], shown[i]
@@ -120,9 +125,11 @@ func (a *animation) printFlights(tracks []*flightTrack) {
 						finish(func() { d.drawMark(m, display.Point{}, radius(m)) })
 					}
 				}
+
 				lost := *m
 				lost.loss = &trace.LostFlight{Flight: f.Flight, LostPosition: f.Position(f.end())}
-				from, until := a.fractionAt(f.end()), a.fractionAt(f.end()+lossDuration(lost.loss))
+				from := a.fractionAt(f.end())
+				until := a.fractionAt(f.end() + lossDuration(lost.loss))
 				if f.isLost && !pills && from < until {
 					a.text(`<g opacity="0"><animate attributeName="opacity"`)
 					a.printKeyFrames("values", []float64{0, from, from, (from + until) / 2, until, 1}, []float64{0, 0, 1, 1, 0, 0})

@@ -94,6 +94,7 @@ type ExchangeSpace struct {
 func (d *Drawing) DrawExchange(i int, x inspect.Exchange, space ExchangeSpace) {
 	const padding = 5
 	const overhang = 2 // how far the frame may reach beyond each side of the space
+
 	ink := d.Text
 	frame := display.Style{Fill: d.Paper, Stroke: d.Dim.WithAlpha(.45), Width: 1.25}
 	line := x.Request
@@ -109,6 +110,7 @@ func (d *Drawing) DrawExchange(i int, x inspect.Exchange, space ExchangeSpace) {
 		}
 		frame.Stroke, frame.Width = ink, 1.5
 	}
+
 	room := min(space.W-2*padding, space.TextWidthMax)
 	noteSize := math.Floor(space.H * .46)
 	lines := []string{line}
@@ -124,12 +126,14 @@ func (d *Drawing) DrawExchange(i int, x inspect.Exchange, space ExchangeSpace) {
 			space.Y, space.H = space.Y-3, space.H+4
 		}
 	}
+
 	w := 0.
 	for _, line := range lines {
 		w = max(w, min(display.BoldWidthFactor*display.TextWidth(line, size, display.Sans)+2*padding, space.W+2*overhang))
 	}
 	left := max(space.X-overhang, min(d.Clients[i].X-w/2, space.X+space.W-w))
 	d.Rect(frame, left, space.Y, w, space.H, 7)
+
 	for i, line := range lines {
 		style := display.Style{Fill: ink, FontSize: uint8(size), Bold: i == len(lines)-1, Align: display.Middle}
 		if hue := view.NamedHue(strings.TrimSuffix(strings.TrimSuffix(line, " …"), ": ok")); hue != 0 {
@@ -144,6 +148,7 @@ func (d *Drawing) DrawExchange(i int, x inspect.Exchange, space ExchangeSpace) {
 		style.FontSize = uint8(fitted)
 		d.Label(style, left+w/2, y, text)
 	}
+
 	if x.Problem != "" {
 		y := space.Y - 5
 		if space.HasNoteBelow {

@@ -66,6 +66,7 @@ func (d *Drawing) flights() []flight {
 			all = append(all, m)
 		}
 	}
+
 	for i := range d.State.LostMessages {
 		f := &d.State.LostMessages[i]
 		until := f.LostAt + lossDuration(f)
@@ -78,13 +79,17 @@ func (d *Drawing) flights() []flight {
 			all = append(all, m)
 		}
 	}
+
 	d.planPills(all)
 	if d.State.Manual {
 		d.parkMessages(all)
 	}
+
+	// The plan lets a fast pill cross a slow one between two of its steps, and a picture that stands still would keep that overlap.
 	if d.Scene.Motionless && !d.IsAnimated {
 		d.dropOverlappingPills(all)
 	}
+
 	d.flightBuffer = all
 	return all
 }

@@ -49,6 +49,7 @@ func (d *Drawing) describeNode(n *trace.Node, role spec.RoleInfo) string {
 		}
 		return description
 	}
+
 	roleName := wording.NodeRole(d.Run, d.State, n)
 	activity := d.ActivityText(n, role)
 	switch {
@@ -57,12 +58,14 @@ func (d *Drawing) describeNode(n *trace.Node, role spec.RoleInfo) string {
 	default:
 		description = d.Run.Lang.Clauses(description, activity, roleName)
 	}
+
 	term := d.Run.ShownTerm(d.Scene.Cursor, n)
 	main, detail := wording.TermLabel(d.Run, term)
 	if d.Run.Protocol.Proposer(term) != consensus.None { // also a timestamp has the name that sentences give it
 		main, detail = d.Run.TermWord()+" "+d.Run.TermText(term), ""
 	}
 	description = d.Run.Lang.Clauses(d.Run.Lang.Clauses(description, main, detail), d.Layout.DescribeCard(n)...)
+
 	if half := d.jointHalfName(n.ID); half != "" {
 		description = d.Run.Lang.Clauses(description, d.Run.Lang.Get("scene."+half))
 	}

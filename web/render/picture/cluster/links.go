@@ -130,9 +130,12 @@ func (d *Drawing) drawCutLane(l Lane) {
 	const halfGap = .045 // as a share of the lane
 	dotted := display.Style{Stroke: d.Danger, Width: 1.25, DashOn: 2, DashOff: 5, RoundEnds: true}
 	bar := display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}
-	first, second := l.between(0, .5-halfGap), l.between(.5+halfGap, 1)
+
+	first := l.between(0, .5-halfGap)
+	second := l.between(.5+halfGap, 1)
 	d.Curve(dotted, first.From, first.Control, first.To)
 	d.Curve(dotted, second.From, second.Control, second.To)
+
 	halfBar := l.DirectionAt(.5).TurnRight().Times(6)
 	for _, f := range [...]float64{.5 - halfGap, .5 + halfGap} {
 		p := l.PointAt(f)

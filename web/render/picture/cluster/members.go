@@ -35,7 +35,9 @@ func (d *Drawing) DownSymbolName(n *trace.Node) string {
 
 // jointHalfName returns the half of a joint configuration in which a node votes: "old", "new", "both", or "".
 func (d *Drawing) jointHalfName(id consensus.NodeID) string {
-	switch inOld, inNew := d.Members.Outgoing.Has(id), d.Members.Voters.Has(id); {
+	inOld := d.Members.Outgoing.Has(id)
+	inNew := d.Members.Voters.Has(id)
+	switch {
 	case inOld && inNew:
 		return "both"
 	case inOld:

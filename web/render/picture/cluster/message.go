@@ -50,6 +50,7 @@ func (m *flight) markRadius(scale float64) float64 {
 func (d *Drawing) drawMessages() {
 	all := d.flights()
 	traffic := d.Layout.Traffic()
+
 	const trails, marks, pills, chosen = 0, 1, 2, 3
 	for pass := range chosen + 1 {
 		for i := range all {
@@ -66,6 +67,7 @@ func (d *Drawing) drawMessages() {
 			if pass != own && !drawsTrail {
 				continue
 			}
+
 			alpha := 1.
 			if m.isHeartbeat && own != chosen {
 				alpha = traffic.HeartbeatAlpha
@@ -73,6 +75,7 @@ func (d *Drawing) drawMessages() {
 			if m.loss != nil {
 				alpha *= 1 - smoothstep(float64(d.Now-m.from)/float64(m.until-m.from), .5, 1)
 			}
+
 			d.Alpha(alpha)
 			switch b, position, isPill := d.messageBox(m); {
 			case pass == trails:
@@ -147,11 +150,13 @@ func (d *Drawing) drawPill(m *flight, b display.Box) {
 			ink = fill
 		}
 	}
+
 	if halo := b.Grown(3.5); m.ID == d.Scene.Selected.Message {
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	} else if m.ID == d.Scene.Hover.Message {
 		d.Rect(display.Style{Stroke: d.Accent.WithAlpha(.5), Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
+
 	size := d.pillFontSize()
 	p := b.Center()
 	d.Rect(style, b.X, b.Y, b.W, b.H, b.H/2)
@@ -164,6 +169,7 @@ func (d *Drawing) drawPill(m *flight, b display.Box) {
 		d.Poly(line, display.Open, at.Add(half.TurnRight().Times(.75)), tip, at.Sub(half.TurnRight().Times(.75)))
 		p.X -= size * arrowWidth * .45
 	}
+
 	d.Label(display.Style{Fill: ink, FontSize: uint8(size), Bold: m.loss == nil, Align: display.Middle}, p.X, p.Y+size*.34, m.label.Text)
 	if m.loss != nil {
 		d.Line(display.Style{Stroke: ink, Width: 1}, b.X+size*.5, p.Y, b.X+b.W-size*.5, p.Y)
@@ -183,12 +189,14 @@ func (d *Drawing) drawMark(m *flight, p display.Point, radius float64) {
 		style = display.Style{Fill: d.Paper, Stroke: fill, Width: float32(display.Clamp(radius*.28, 1.2, 2))}
 		ink = fill
 	}
+
 	if m.isParked {
 		ahead := m.lane.DirectionAt(m.position(d.Now))
 		base := p.Add(ahead.Times(radius * .55))
 		side := ahead.TurnRight().Times(radius * .85)
 		d.Poly(display.Style{Fill: fill}, display.Closed, p.Add(ahead.Times(radius+6)), base.Add(side), base.Sub(side))
 	}
+
 	if m.crowd > 1 {
 		d.Circle(style, p, radius)
 		d.Label(display.Style{Fill: ink, FontSize: 10, Bold: true, Align: display.Middle}, p.X, p.Y+3.5, strconv.Itoa(m.crowd))
@@ -198,6 +206,7 @@ func (d *Drawing) drawMark(m *flight, p display.Point, radius float64) {
 		d.drawLie(p, radius)
 		return
 	}
+
 	d.Circle(style, p, radius)
 	sign := display.Style{Stroke: ink, Width: float32(radius * .28)}
 	w := radius * .48

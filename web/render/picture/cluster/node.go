@@ -58,7 +58,8 @@ func (d *Drawing) diskCenter(p display.Point) display.Point {
 // drawDisk draws the symbol of a node that waits for its disk.
 func (d *Drawing) drawDisk(p display.Point) {
 	at := d.diskCenter(p)
-	w, h := display.Clamp(d.NodeRadius*.24, 4, 7), display.Clamp(d.NodeRadius*.2, 3.5, 6)
+	w := display.Clamp(d.NodeRadius*.24, 4, 7)
+	h := display.Clamp(d.NodeRadius*.2, 3.5, 6)
 	body := display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}
 	d.Rect(body, at.X-w, at.Y-h, 2*w, 2*h, h*.7)
 	d.Line(display.Style{Stroke: d.Text, Width: 1.5}, at.X-w, at.Y-h*.2, at.X+w, at.Y-h*.2)
@@ -182,6 +183,7 @@ func (d *Drawing) drawDisc(n *trace.Node, p display.Point, color, ink display.RG
 func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailInk display.RGBA) {
 	const detailSizeMin, bareTermRadiusMin, twoDetailsRadiusMin = 9, 13, 36
 	r := d.NodeRadius
+
 	var main, detail string
 	hasSpace := r >= TermRadiusMin
 	switch {
@@ -201,6 +203,7 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 			hasSpace = r >= bareTermRadiusMin
 		}
 	}
+
 	detailSize := math.Floor(min(display.Clamp(r*.36, 10, 15), 1.78*r/display.TextWidth(main, 1, display.Sans)))
 	var details []string
 	if main != "" && detailSize >= detailSizeMin && hasSpace {
@@ -210,6 +213,7 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 			detailSize = min(detailSize, math.Floor(r*.3))
 		}
 	}
+
 	name := d.Run.Name(n.ID)
 	nameSize := math.Round(display.Clamp(min(r*.56, 1.7*r/display.TextWidth(name, 1, display.Sans)), 9, 24))
 	isSmall := r < 22
@@ -219,6 +223,7 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 	if r < TermRadiusMin && len(details) > 0 {
 		nameSize, detailSize = min(nameSize, 10), detailSizeMin
 	}
+
 	y := p.Y + nameSize*.36 - float64(len(details))*detailSize*.62
 	if isSmall { // a small disc is too narrow further down
 		y -= float64(len(details)) * 1.5

@@ -134,6 +134,7 @@ func (r *Painter) listenKeyboard() {
 			r.Events.Pick(view.Pick{Node: id, T: picture.NoTime})
 		}
 	}
+
 	r.Listen("keydown", func(e js.Value) {
 		switch e.Get("key").String() {
 		case "Enter", " ":
@@ -155,6 +156,7 @@ func (r *Painter) listenKeyboard() {
 			}
 		}
 	})
+
 	r.Listen("click", func(e js.Value) {
 		if e.Get("detail").Int() == 0 { // no pointer has made this click
 			selectTarget(e)

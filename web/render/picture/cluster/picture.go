@@ -74,6 +74,7 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 		st = st.Clone()
 		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
 	}
+
 	plan := s.Run.Presenter.(Presenter).Plan(s, st)
 	space := Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st), HasSeats: c.Seats != nil, IsBesideLogs: s.IsBesideLogs}
 	if hasService, _ := s.Run.HasService(st); hasService && h >= 260 && c.nodeCountMin == 0 { // an animation cannot move its nodes
@@ -83,6 +84,7 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 		c.last = Arrange(plan, w, h, space)
 		c.arrangedFor = wanted
 	}
+
 	d := c.last
 	d.Context = picture.Context{List: l, Theme: display.PageTheme(s.Dark), Scene: s, Run: s.Run}
 	d.State = st
@@ -93,6 +95,7 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 	d.focusedNode = c.Focus
 	d.ShowsPeople = c.ForProjector
 	d.IsAnimated = false
+
 	d.overrides = inspect.FindOverrides(s.Run, st, s.HidesOverrides)
 	d.addByzantineNodeNotes()
 	d.Layout.Update()

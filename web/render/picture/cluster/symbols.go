@@ -135,6 +135,7 @@ func (d *Drawing) NodeSymbols(node *trace.Node, roleBox display.Box, card []pict
 // upNodeSymbols returns the symbols of a node that is up, the small ones first.
 func (d *Drawing) upNodeSymbols(node *trace.Node, center display.Point, roleBox display.Box) (all []picture.Symbol) {
 	add := func(s picture.Symbol) { all = append(all, s) }
+
 	role := d.Run.Role(node.Role)
 	if sequence.IsLeading(role) {
 		add(BoxSymbol("leads", d.CrownBox(center)))
@@ -149,6 +150,7 @@ func (d *Drawing) upNodeSymbols(node *trace.Node, center display.Point, roleBox 
 		}
 		add(squareSymbol(name, d.diskCenter(center), diskHalfSide))
 	}
+
 	if node.Pause.IsSet() {
 		add(squareSymbol("paused", center, d.NodeRadius+OutlineGap))
 	}
@@ -159,6 +161,7 @@ func (d *Drawing) upNodeSymbols(node *trace.Node, center display.Point, roleBox 
 	if membership := wording.MembershipSymbol(d.Run, d.Scene.Cursor, d.State, node); membership != "" {
 		add(squareSymbol(membership, center, d.NodeRadius))
 	}
+
 	if timer, ok := d.Run.ArcTimer(node); ok && d.showsTimer(node) {
 		add(d.timerSymbol(node, center, timer))
 	}

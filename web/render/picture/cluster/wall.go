@@ -116,7 +116,8 @@ func (d *Drawing) drawWalls() {
 func parallelLines(line []display.Point, distance float64) (left, right []display.Point) {
 	for i, p := range line {
 		offset := line[min(i+1, len(line)-1)].Sub(line[max(i-1, 0)]).Unit().TurnRight().Times(distance)
-		left, right = append(left, p.Sub(offset)), append(right, p.Add(offset))
+		left = append(left, p.Sub(offset))
+		right = append(right, p.Add(offset))
 	}
 	return left, right
 }

@@ -42,13 +42,16 @@ func (e *encoder) writeShape(s *Shape) {
 	if hasStyle := s.Op >= OpLine && s.Op <= OpLabel; hasStyle {
 		styleNumber = e.internStyle(&s.Style)
 	}
-	textNumbers := make([]uint32, 0, 32) // a constant capacity keeps the slice on the stack
+
+	// A constant capacity keeps the slice on the stack.
+	textNumbers := make([]uint32, 0, 32)
 	if s.Op == OpLabel {
 		textNumbers = append(textNumbers, e.internText(s.Text))
 	}
 	for _, a := range s.Attributes {
 		textNumbers = append(textNumbers, e.internText(a))
 	}
+
 	e.writeWord(uint32(s.Op) | styleNumber<<8 | uint32(math.Round(s.Alpha*255))<<24)
 	switch s.Op {
 	case OpLayer:
@@ -63,6 +66,7 @@ func (e *encoder) writeShape(s *Shape) {
 	case OpGroup: // the number of attributes
 		e.writeWord(uint32(len(textNumbers) / 2))
 	}
+
 	for _, v := range s.Operands {
 		e.writeWord(math.Float32bits(float32(v)))
 	}

@@ -131,7 +131,8 @@ func (l *List) Diamond(s Style, p Point, r float64) {
 
 // Arrowhead draws a small arrowhead that points in a direction.
 func (l *List) Arrowhead(c RGBA, tip, direction Point) {
-	back, side := tip.Sub(direction.Times(6)), direction.TurnRight().Times(2.6)
+	back := tip.Sub(direction.Times(6))
+	side := direction.TurnRight().Times(2.6)
 	l.Poly(Style{Fill: c}, Closed, tip, back.Add(side), back.Sub(side))
 }
 

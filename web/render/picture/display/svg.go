@@ -92,6 +92,7 @@ func (p *SVGPrinter) PrintShape(s *Shape) {
 			p.Attribute("rx", args[4])
 		}
 	case OpLabel:
+		// The x of a continuing label is only an estimate. Inside the previous text element, it is placed exactly.
 		if open, ok := bytes.CutSuffix(p.buf, []byte(textEnd)); ok && s.Style.Continues {
 			p.buf = open
 			p.printContinuation(s)
@@ -110,6 +111,7 @@ func (p *SVGPrinter) PrintShape(s *Shape) {
 	default:
 		return
 	}
+
 	p.printStyle(s)
 	if s.Op == OpLabel {
 		p.Text(">").escaped(s.Text).Text(textEnd)

@@ -87,17 +87,20 @@ func (d *drawing) arrows() (all []arrow) {
 			}
 		}
 	}
+
 	for i := range d.state.Messages {
 		f := &d.state.Messages[i]
 		if !d.isBetweenNodes(f) || d.diagram.Arrow(f.ID).IsRoutine && !d.state.Manual {
 			continue
 		}
+
 		progress := float64(f.Position(d.Scene.Cursor.T)) / trace.Whole
 		if d.state.Manual { // a held message stops halfway, but its arrow leads to its button
 			progress = min(1, 2*progress)
 		} else if d.Scene.Motionless {
 			progress = 1
 		}
+
 		a := d.openArrow(f.ID, progress)
 		all = append(all, a)
 		if tip := display.BoxAround(a.to, display.Pt(8, 8)); tip.Overlaps(d.window) {
@@ -192,11 +195,13 @@ func (d *drawing) drawShafts(all []arrow) {
 	for i := range all {
 		a := &all[i]
 		height := max(a.to.Y-a.from.Y, 1)
-		start, end := max(0, (d.window.Y-a.from.Y)/height), min(1, (d.bottom()-a.from.Y)/height)
+		start := max(0, (d.window.Y-a.from.Y)/height)
+		end := min(1, (d.bottom()-a.from.Y)/height)
 		if start < end && a.bend != 0 {
 			d.Poly(d.arrowStyle(a), display.Open, a.points()...)
 		} else if start < end {
-			from, to := display.Lerp(a.from, a.to, start), display.Lerp(a.from, a.to, end)
+			from := display.Lerp(a.from, a.to, start)
+			to := display.Lerp(a.from, a.to, end)
 			d.Line(d.arrowStyle(a), from.X, from.Y, to.X, to.Y)
 		}
 	}
@@ -214,7 +219,8 @@ func (d *drawing) drawEnds(all []arrow) {
 		}
 		if d.window.DistanceTo(a.to) < 1 && !a.isLost && a.from.DistanceTo(a.to) > headLength {
 			direction := a.to.Sub(a.at(.97)).Unit()
-			back, side := a.to.Sub(direction.Times(headLength)), direction.TurnRight().Times(headWidth)
+			back := a.to.Sub(direction.Times(headLength))
+			side := direction.TurnRight().Times(headWidth)
 			d.Poly(fill, display.Closed, a.to, back.Add(side), back.Sub(side))
 		}
 	}

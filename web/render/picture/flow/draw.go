@@ -291,6 +291,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	s := &d.diagram.Steps[index]
 	b := d.boxOf(index)
 	origin := display.Pt(-d.left, y)
+
 	switch {
 	case c.isGuest:
 	case s.IsBand():
@@ -306,6 +307,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	default:
 		d.drawLines(c.lines, origin, d.drawLabel(c, b, s.Change == sequence.Fault))
 	}
+
 	isMarked := d.walkedStep == index+1
 	if s.Kind != sequence.Quiet && b.Overlaps(d.window) {
 		if isMarked || d.ownsLabel(c, b) {

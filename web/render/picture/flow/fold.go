@@ -106,7 +106,9 @@ func (p *Picture) isAwaited(step int) bool {
 // restsAfter reports whether the run comes to rest while a row is the last one: only routine messages are in flight.
 // That must last for a round trip, so that there is time to see how a round ends.
 func (p *Picture) restsAfter(row int) bool {
-	for next, end := p.stepsAbove(row)+1, p.stepsAbove(row+1); next <= end; next++ { // a dot may join the row much later
+	first := p.stepsAbove(row) + 1
+	end := p.stepsAbove(row + 1)
+	for next := first; next <= end; next++ { // a dot may join the row much later
 		at := view.Cursor{Events: p.eventCount, T: p.now}
 		if next < p.stepCount {
 			at.T = p.key.run.Event(p.diagram.Steps[next].ShownAt).T

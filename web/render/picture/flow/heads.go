@@ -103,6 +103,7 @@ func (d *drawing) drawHead(h *head) {
 	if at.X < 0 || at.X > d.window.W {
 		return
 	}
+
 	b := display.BoxAround(at, display.Pt(d.headWidth(h.id), 2*nodeRadius))
 	color, inkOnColor := d.ColorsOfHue(h.hue)
 	style := display.Style{Fill: d.Paper, Stroke: color, Width: 2}
@@ -114,11 +115,13 @@ func (d *drawing) drawHead(h *head) {
 		style.DashOn, style.DashOff = 4, 3
 		ink = d.Dim
 	}
+
 	var seat cluster.SeatStatus
 	if int(h.id) <= len(d.seats) {
 		seat = d.seats[h.id-1]
 	}
 	status := cmp.Or(seat.GoneLabel, seat.AwayLabel, h.status)
+
 	d.BeginTarget(h.id, d.Run.Lang.Clauses(status, seat.PersonName), "data-role", h.role)
 	showsAllNodes := d.Scene.IsStill && d.isAllFolded() // lines ignore the focus
 	isFocus := d.focus == h.id && !showsAllNodes
@@ -126,6 +129,7 @@ func (d *drawing) drawHead(h *head) {
 		halo := b.Grown(3)
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
+
 	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
 	d.Label(display.Style{Fill: ink, FontSize: headFontSize, Bold: true, Align: display.Middle}, at.X, at.Y+4, d.Run.Name(h.id))
 	if h.leads {
@@ -136,6 +140,7 @@ func (d *drawing) drawHead(h *head) {
 	if person := display.Shorten(seat.PersonName, d.grid.pitch/display.BoldWidthFactor, fontSizeMin, display.Sans); person != "" {
 		d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Bold: seat.IsLocal, Align: display.Middle}, at.X, headerHeight+fontSizeMin, person)
 	}
+
 	d.Ungroup()
 	d.targets = append(d.targets, target{Box: b, pick: view.Pick{Node: h.id}})
 }

@@ -187,6 +187,7 @@ func (p *Picture) row(number int) *row {
 	run := p.key.run
 	first, end := p.diagram.Row(number)
 	steps := p.diagram.Steps[first:min(end, p.stepCount)]
+
 	var taken consensus.NodeSet
 	replacedCount := 0
 	for i := range steps {
@@ -197,10 +198,12 @@ func (p *Picture) row(number int) *row {
 			replacedCount++
 		}
 	}
+
 	r := p.rows[number]
 	if r != nil && r.isCurrent(len(steps), replacedCount, run.Len()) {
 		return r
 	}
+
 	r = &row{firstStep: first, replacedCount: replacedCount}
 	for i := range steps {
 		s := &steps[i]
@@ -216,11 +219,14 @@ func (p *Picture) row(number int) *row {
 			c.causeHue = messageHue(run, s.Cause)
 			c.sender = run.Event(sent).Node
 		}
+
 		if s.IsBand() {
 			c.placeBand(&p.grid)
 		} else {
 			c.place(&p.grid, s.Column, p.grid.spanOf(s.Column, taken))
 		}
+
+		// The text of the reply comes with later events, so isCurrent must reject this layout once the trace has grown.
 		if c.awaitsReply {
 			r.traceLen = run.Len()
 		}
@@ -230,6 +236,7 @@ func (p *Picture) row(number int) *row {
 		}
 		r.cells = append(r.cells, c)
 	}
+
 	p.shareLabels(r, steps)
 	if len(p.rows) >= cachedMax {
 		clear(p.rows)
@@ -284,6 +291,7 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	const paddingMin, paddingY, margin = 2, 3, 7
 	x := g.x(column)
 	room := s.width() - 2*paddingMin
+
 	var inside []line
 	for _, text := range c.causes {
 		inside = append(inside, g.wrap(line{text: text, size: g.detailSize()}, room)...)
@@ -295,6 +303,7 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	for _, text := range c.details {
 		details = append(details, g.wrap(line{text: text, size: g.detailSize(), isNote: true}, room)...)
 	}
+
 	labelWidth := func() float64 {
 		if len(inside) == 0 {
 			return 2 * dotRadius
@@ -306,9 +315,11 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	moveBeside := func(lines []line) (remaining []line) {
 		needed := labelWidth()/2 + margin + widest(lines)
 		center := s.center(x, labelWidth())
-		fitsLeft, fitsRight := center-s.left >= needed, s.right-center >= needed
+		fitsLeft := center-s.left >= needed
+		fitsRight := s.right-center >= needed
 		if len(inside) > 0 { // arrows meet a label on each side that faces other nodes
-			fitsLeft, fitsRight = fitsLeft && column == 1, fitsRight && int(column) == g.nodeCount
+			fitsLeft = fitsLeft && column == 1
+			fitsRight = fitsRight && int(column) == g.nodeCount
 		}
 		switch {
 		case fitsLeft && (!fitsRight || c.sender > column): // away from the arrow
@@ -320,6 +331,7 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 		}
 		return nil
 	}
+
 	if details = moveBeside(details); len(inside) > 0 {
 		for _, l := range details {
 			l.isNote = false
@@ -334,6 +346,7 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	if len(request) > 0 {
 		c.bottom += paddingMin // the outline of a note would cut into the frame
 	}
+
 	top := c.bottom
 	center := s.center(x, labelWidth())
 	if len(inside) > 0 {
@@ -344,6 +357,7 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 		c.box = display.BoxAround(display.Pt(x, top+g.lineHeight()/2), display.Pt(2*dotRadius, 2*dotRadius))
 	}
 	c.bottom = c.box.Y + c.box.H
+
 	c.addBeside(left, top, func(width float64) float64 { return c.box.X - margin - width })
 	c.addBeside(right, top, func(float64) float64 { return c.box.X + c.box.W + margin })
 	c.stack(details, s.center(x, widest(details)))

@@ -25,6 +25,7 @@ func NewLinesPainter(element js.Value, pick func(view.Pick)) *LinesPainter {
 	l.Surface = surface.Attach(element, "manipulation", surface.Events{Pick: pickLine}, "canvas", "svg")
 	l.DrawScene = func() { l.lines.Draw(&l.List, l.W, l.H, &l.Scene) }
 	l.PickAt = func(p display.Point, _ float64) view.Pick { return l.lines.Pick(p) }
+
 	press := func(e js.Value) {
 		if p, ok := surface.TargetPoint(e); ok {
 			l.Tap(p, 0)
@@ -35,12 +36,14 @@ func NewLinesPainter(element js.Value, pick func(view.Pick)) *LinesPainter {
 			press(e)
 		}
 	})
+
 	// The layout changes with a tap, so the click that follows it would press whatever is below the finger by then.
 	l.Listen("touchend", func(e js.Value) {
 		if e.Get("cancelable").Bool() {
 			e.Call("preventDefault")
 		}
 	})
+
 	l.Listen("keydown", func(e js.Value) {
 		neighbor := js.Null()
 		switch e.Get("key").String() {
@@ -58,6 +61,7 @@ func NewLinesPainter(element js.Value, pick func(view.Pick)) *LinesPainter {
 			neighbor.Call("focus")
 		}
 	})
+
 	return l
 }
 

@@ -48,17 +48,22 @@ func (d *drawing) placeMoves(h float64) (top float64) {
 	if d.Scene.Movers.Len() == 0 {
 		return h
 	}
+
 	slots := int(display.Clamp(.36*h/moveHeight, 2, 3))
 	top = h - float64(slots)*moveHeight
 	width := min(d.grid.pitch-4, 200)
+
 	for i := range d.state.Nodes {
 		n := &d.state.Nodes[i]
 		slot := func(k int) display.Box {
 			return display.Box{X: d.x(n.ID) - width/2, Y: top + float64(k)*moveHeight + 1, W: width, H: moveHeight - 4}
 		}
+
 		picks := d.waiting(n)
 		total := len(picks)
 		pageSize := slots - 1
+
+		// The button that turns the page only counts up, and the list may have shrunk, so the page wraps around here.
 		if total <= slots || d.movePages[n.ID]*pageSize >= total {
 			d.movePages[n.ID] = 0
 		}
@@ -66,6 +71,7 @@ func (d *drawing) placeMoves(h float64) (top float64) {
 			first := d.movePages[n.ID] * pageSize
 			picks = picks[first:min(first+pageSize, total)]
 		}
+
 		for k, pick := range picks {
 			if pick.Move == view.MoveFire {
 				d.addTimer(n, pick, slot(k))
@@ -73,6 +79,7 @@ func (d *drawing) placeMoves(h float64) (top float64) {
 				d.addMessage(pick, slot(k))
 			}
 		}
+
 		if total > slots {
 			text := d.Run.Lang.Get("flow.more", "n", strconv.Itoa(total-len(picks)))
 			more := target{Box: slot(pageSize), action: func() { d.movePages[n.ID]++ }}

@@ -34,8 +34,10 @@ func (r route) points() []display.Point {
 func (r route) touches(label display.Box) bool {
 	b := label.Grown(5)
 	width := r.to.X - r.from.X
-	left, right := (b.X-r.from.X)/width, (b.X+b.W-r.from.X)/width
-	enters, leaves := max(0, min(left, right)), min(1, max(left, right))
+	left := (b.X - r.from.X) / width
+	right := (b.X + b.W - r.from.X) / width
+	enters := max(0, min(left, right))
+	leaves := min(1, max(left, right))
 	return enters < leaves && r.at(enters).Y < b.Y+b.H && r.at(leaves).Y > b.Y
 }
 

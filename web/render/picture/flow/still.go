@@ -81,11 +81,13 @@ func (p *Picture) fitStill(w, h float64) bool {
 	if step := p.diagram.CountAt(p.fromEvent); step < p.stepCount {
 		first = p.diagram.Steps[step].Row
 	}
+
 	plain := newGrid(w, p.grid.nodeCount)
 	room := h - rowGap - edgeHeight
 	p.height = h
 	p.setGrid(plain)
 	top := p.firstFitting(first, p.rowCount, room)
+
 	wantsFold := p.still.Detail == Rounds || p.still.Detail == Auto && top > first
 	if wantsFold && first < p.rowCount {
 		if p.still.Detail == Auto {
@@ -96,6 +98,7 @@ func (p *Picture) fitStill(w, h float64) bool {
 				return true
 			}
 		}
+
 		p.setGrid(plain.withAside(markPitchMin))
 		all := p.summaryAbove(p.rowCount, p.rowCount)
 		p.framing = framing{fold: p.rowCount, top: position{row: p.rowCount}}
@@ -105,6 +108,7 @@ func (p *Picture) fitStill(w, h float64) bool {
 		}
 		p.setGrid(plain)
 	}
+
 	p.framing = framing{fold: top, top: position{row: top}}
 	return top == first
 }

@@ -123,6 +123,7 @@ func (p *Picture) summarize(bands []int) (s summary) {
 	if p.isStill { // it may leave out most of its lines
 		reach *= 16
 	}
+
 	i := p.story.Len() - 1
 	hasOlder := func() bool { return i >= 0 || len(bands) > 0 }
 	h := 0.
@@ -146,6 +147,7 @@ func (p *Picture) summarize(bands []int) (s summary) {
 		}
 		h += s[len(s)-1].height
 	}
+
 	slices.Reverse(s)
 	return s
 }
@@ -268,14 +270,17 @@ func (d *drawing) drawSummary(s summary) {
 	if len(s) == 0 {
 		return
 	}
+
 	above := *d
-	above.window.Y, above.window.H = d.window.Y-s.height(), s.height()
+	above.window.Y = d.window.Y - s.height()
+	above.window.H = s.height()
 	above.placed = make([]placedRow, len(s))
 	above.end = above.window.Y
 	for i, st := range s {
 		above.placed[i] = placedRow{&st.row, above.end}
 		above.end += st.height
 	}
+
 	above.drawPartitions()
 	above.drawLifelines()
 	for i, st := range s {
@@ -369,6 +374,7 @@ func (d *drawing) drawMark(round *rounds.Line, id consensus.NodeID, at display.P
 		d.drawWord(at, display.Shorten(d.Run.Name(round.Client), d.grid.pitch, fontSizeMin, display.Sans))
 		return
 	}
+
 	style := display.Style{Fill: d.Paper, Stroke: color, Width: 1.5}
 	r := 5.
 	if round.IsSolid && round.Kind != rounds.Deletion {
@@ -381,6 +387,7 @@ func (d *drawing) drawMark(round *rounds.Line, id consensus.NodeID, at display.P
 	} else if id == round.Owner {
 		r = 7
 	}
+
 	if round.Kind != rounds.Replication && round.Kind != rounds.Deletion {
 		d.Circle(style, at, r)
 		return

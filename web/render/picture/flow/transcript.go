@@ -25,7 +25,9 @@ func Transcript(run *view.Run, from, until consensus.Time, limit int) (statement
 	d := sequence.Diagram{Words: wordsOf}
 	eventCount := run.CountEventsUntil(until)
 	d.Update(run, eventCount, consensus.None)
-	first, end := d.CountAt(run.CountEventsUntil(from-1)), d.CountAt(eventCount)
+
+	first := d.CountAt(run.CountEventsUntil(from - 1))
+	end := d.CountAt(eventCount)
 	for i := end - 1; i >= first && len(statements) <= limit; i-- {
 		statements = append(statementsOf(run, &d, &d.Steps[i], end), statements...)
 	}
@@ -45,6 +47,7 @@ func statementsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step, stepCoun
 		}
 	}
 	addArrow(s.Cause)
+
 	if s.IsReplaced(stepCount) {
 		s = s.WithoutCount()
 	}
@@ -58,6 +61,7 @@ func statementsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step, stepCoun
 	if len(words) > 0 && !s.IsSilent(stepCount) {
 		statements = append(statements, Statement{At: at, From: s.Column, Text: run.Lang.Clauses(words[0], words[1:]...)})
 	}
+
 	if c.reply.text != "" {
 		for i, end := run.StepEvents(s.Event); i < end; i++ {
 			if e := run.Event(i); e.Kind == trace.Send && e.Peer.IsClient() {

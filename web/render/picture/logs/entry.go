@@ -105,12 +105,14 @@ func (d *drawing) drawEntryFrames(node *trace.Node, index consensus.Index, x, to
 
 // drawEntryText writes the term and the command of an entry, as far as they fit.
 func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.Box) {
-	term, command := cmp.Or(cell.ID, d.Run.TermText(cell.Term)), cell.Text
+	term := cmp.Or(cell.ID, d.Run.TermText(cell.Term))
+	command := cell.Text
 	size, termSize := d.fontSize(), d.termFontSize()
 	left, right := box.X+2, box.X+box.W-2
 	if display.BoldWidthFactor*display.TextWidth(term+"  "+command, size, display.Sans) <= right-left {
 		termSize = max(termSize, d.legibleFontSize())
 	}
+
 	termWidth := display.TextWidth(term, termSize, display.Sans)
 	switch {
 	case d.Scene.Simplified, d.traits.HidesTerms: // only the command
@@ -119,11 +121,12 @@ func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.B
 			command = d.Run.TermText(cell.Term)
 		}
 	case d.rowHeight >= tallRowHeight:
-		if named := d.Run.TermWord() + " " + term; cell.ID == "" && display.TextWidth(named, 11, display.Sans) <= right-left {
+		const tallTermSize = 11
+		if named := d.Run.TermWord() + " " + term; cell.ID == "" && display.TextWidth(named, tallTermSize, display.Sans) <= right-left {
 			term = named
 		}
-		style := display.Style{Fill: ink.WithAlpha(.85), FontSize: 11, Align: display.Middle}
-		d.Label(style, box.Center().X, box.Center().Y-7, display.Shorten(term, right-left, 11, display.Sans))
+		style := display.Style{Fill: ink.WithAlpha(.85), FontSize: tallTermSize, Align: display.Middle}
+		d.Label(style, box.Center().X, box.Center().Y-7, display.Shorten(term, right-left, tallTermSize, display.Sans))
 		box.Y += 7
 	case termWidth < box.W/3, cell.ID != "" && termWidth < box.W*.55: // a ballot can be too long, and the command matters more
 		padding := min(d.cellRadius(), box.W/14)

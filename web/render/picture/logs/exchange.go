@@ -37,7 +37,9 @@ func (d *drawing) drawExchange() {
 	if d.exchange.leader == consensus.None {
 		return
 	}
-	leader, follower := d.state.Node(d.exchange.leader), d.state.Node(d.exchange.follower)
+
+	leader := d.state.Node(d.exchange.leader)
+	follower := d.state.Node(d.exchange.follower)
 	if !d.Scene.Pointer.Nodes.Has(leader.ID) {
 		d.drawRequest(leader)
 		return

@@ -139,16 +139,18 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	if g.visibleHeight() >= float64(g.rowCount+1)*exchangeRowHeightMin+exchangeCaptionHeight {
 		g.exchange = pointedExchange(s, st)
 	}
+
 	rows, extraHeight := g.extent()
 	g.rowHeight = display.Clamp((g.visibleHeight()-extraHeight)/max(1, rows), rowHeightMin, rowHeightMax)
 	if spare := g.visibleHeight() - g.fullHeight(); spare > 0 {
 		g.headerBottom += spare / 2
 		g.cellsTop += spare / 2
 	}
+
 	for i := range st.Nodes {
 		g.lastIndex = max(g.lastIndex, store.Len(shape.Moment{Run: run, Cursor: s.Cursor, State: st}, &st.Nodes[i]))
 	}
-	narrowest, widest := g.cellWidthRange(run, st)
+
 	roleWidth := roleWidthMin
 	for _, role := range run.Protocol.Roles {
 		if g.rowHeight >= roleRowHeightMin && (role.IsLeader || role.CollectsVotes) {
@@ -158,10 +160,14 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	}
 	widthBesideEntries := g.visibleWidth() - visibleEntriesMin*squeezedCellWidth - logsMarginRight
 	roleWidth = display.Clamp(widthBesideEntries, roleWidthMin, roleWidth) // entries matter more than a long role
+
+	narrowest, widest := g.cellWidthRange(run, st)
 	hasSpareWidth := float64(g.lastIndex)*narrowest+logsMarginRight+roleWidth <= g.visibleWidth()
 	if hasChoices || hasSpareWidth && g.rowHeight >= roleRowHeightMin || g.rowHeight >= tallRowHeight {
-		g.gutter, g.showsRoles = g.gutter+roleWidth, g.rowHeight >= roleRowHeightMin
+		g.gutter += roleWidth
+		g.showsRoles = g.rowHeight >= roleRowHeightMin
 	}
+
 	if narrowest == commandCellWidth {
 		narrowest = g.commandCellWidthMin()
 	}
@@ -170,12 +176,14 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 		widest = min(widest, besideFate)
 	}
 	g.cellWidth = math.Floor(display.Clamp((g.visibleWidth()-logsMarginRight)/max(1, float64(g.lastIndex)), narrowest, widest))
+
 	scrollMax := max(0, g.fullWidth()-g.visibleWidth())
 	g.scrollX = scrollMax
 	if l.IsScrolledBack {
 		g.scrollX = display.Clamp(l.ScrollX, 0, scrollMax)
 	}
 	g.scrollY = display.Clamp(l.ScrollY, 0, max(0, g.fullHeight()-g.visibleHeight()))
+
 	l.grid = g
 	return &l.grid
 }
@@ -197,18 +205,22 @@ func (g *grid) commandCellWidthMin() float64 {
 // exception is a short log of many terms, as in Figure 7 of the Raft paper: it is about the terms, and must be seen whole.
 func (g *grid) cellWidthRange(run *view.Run, st *trace.State) (narrowest, widest float64) {
 	const shortLogMax, manyTerms = 16, 4
+	const promiseWidth = 110
 	traits := shape.Of(run).Traits()
 	if traits.IsKeyed {
 		return keyWidthMin, keyWidthMax
 	}
-	narrowest, widest = commandCellWidth, max(80, 2.8*g.rowHeight)
+
+	narrowest = commandCellWidth
+	widest = max(80, 2.8*g.rowHeight)
 	hasSlotPromises := st.NodesWhere(func(n *trace.Node) bool { return n.PromisedSlot > 0 }).Len() > 0
 	if hasSlotPromises {
-		narrowest, widest = 96, max(widest, 110)
+		narrowest, widest = 96, max(widest, promiseWidth)
 	}
 	if g.lastIndex > shortLogMax {
 		return narrowest + 8, widest
 	}
+
 	for i := range st.Nodes {
 		n, termCount := &st.Nodes[i], 0
 		for k := n.SnapshotIndex + 1; k <= n.LastIndex(); k++ {
@@ -219,6 +231,7 @@ func (g *grid) cellWidthRange(run *view.Run, st *trace.State) (narrowest, widest
 			if c.Term != n.At(k-1).Term {
 				termCount++
 			}
+
 			width := display.BoldWidthFactor*display.TextWidth(wording.EntryLabelAt(run, c, k), g.fontSize(), display.Sans) + 24
 			if !traits.HidesTerms { // such cells show only the command
 				width += display.TextWidth(run.TermText(c.Term), g.termFontSize(), display.Sans)
@@ -229,8 +242,9 @@ func (g *grid) cellWidthRange(run *view.Run, st *trace.State) (narrowest, widest
 			narrowest = cellWidthMin
 		}
 	}
+
 	if traits.HasChoices {
-		widest = max(widest, 110) // for a promise
+		widest = max(widest, promiseWidth)
 	}
 	return narrowest, widest
 }

@@ -270,15 +270,18 @@ func (d *drawing) drawHiddenLog(length consensus.Index, top, height float64) {
 
 // drawSnapshot draws one block in place of the entries up to an index. The remaining entries follow it.
 func (d *drawing) drawSnapshot(snapshotIndex consensus.Index, top, height float64) {
-	left, right := max(d.x(1)+1, d.gutter-8), d.x(snapshotIndex+1)-3
+	left := max(d.x(1)+1, d.gutter-8)
+	right := d.x(snapshotIndex+1) - 3
 	d.Rect(display.Style{Fill: d.Faint}, left, top, right-left, height, d.cellRadius())
+
 	if height >= 9 {
+		const fontSize = 11
 		text := d.Run.Lang.Get("scene.snapshot", "index", d.Shape().Heading(d.moment(), snapshotIndex))
 		room := right - max(left, d.gutter) - 8
-		if display.TextWidth(text, 11, display.Sans) > room {
+		if display.TextWidth(text, fontSize, display.Sans) > room {
 			text = d.Run.Lang.Get("scene.snapshot-brief")
 		}
-		text, size := display.Fit(text, room, 11)
+		text, size := display.Fit(text, room, fontSize)
 		d.Label(display.Style{Fill: d.Text, FontSize: uint8(size), Align: display.End}, right-6, top+height/2+4, text)
 	}
 }
@@ -297,6 +300,7 @@ func (d *drawing) drawProgressMarks(leader, peer *trace.Node, y float64) {
 	if int(peer.ID) > len(leader.Peers) {
 		return
 	}
+
 	peerProgress := leader.Peers[peer.ID-1]
 	size := 4.
 	if peer.ID == d.exchange.follower {
@@ -304,13 +308,15 @@ func (d *drawing) drawProgressMarks(leader, peer *trace.Node, y float64) {
 	} else if d.rowHeight < 32 {
 		size = 3
 	}
+
 	if peerProgress.Next > 0 && d.traits.HasNextIndex {
 		x := d.x(peerProgress.Next) + nextMarkX
 		d.Poly(display.Style{Stroke: d.Text, Fill: d.Paper, Width: 1.25}, display.Closed,
 			display.Pt(x-size, y+1.5), display.Pt(x+size, y+1.5), display.Pt(x, y+1.5+size*1.3))
 	}
 	if peerProgress.Match > 0 {
-		x, bottom := d.x(peerProgress.Match)+d.cellWidth/2-1, y+d.rowHeight-1.5
+		x := d.x(peerProgress.Match) + d.cellWidth/2 - 1
+		bottom := y + d.rowHeight - 1.5
 		d.Poly(display.Style{Fill: d.Text}, display.Closed, display.Pt(x-size, bottom), display.Pt(x+size, bottom), display.Pt(x, bottom-size*1.3))
 	}
 }

@@ -47,26 +47,33 @@ func (d *drawing) drawQuorums() {
 // drawAcceptorDots draws the progress of one slot: a dot for each acceptor, filled if that acceptor has accepted.
 func (d *drawing) drawAcceptorDots(center display.Point, choice shape.Choice, acceptors consensus.NodeSet) {
 	const height = 13.
-	w := min(d.cellWidth-4, 10*float64(acceptors.Len())+10)
+	const dotPitch = 10
+	const padding = 10 // at both ends together
+	w := min(d.cellWidth-4, dotPitch*float64(acceptors.Len())+padding)
 	x, y := center.X-w/2, center.Y
+
 	fill, ink := d.Dim, d.Paper
 	var border display.Style
-	acceptedStyle, missingStyle := display.Style{Fill: fill}, display.Style{Stroke: fill.WithAlpha(.5), Width: 1}
+	acceptedStyle := display.Style{Fill: fill}
+	missingStyle := display.Style{Stroke: fill.WithAlpha(.5), Width: 1}
 	if choice.Chosen {
 		border = display.Style{Fill: fill}
-		acceptedStyle, missingStyle = display.Style{Fill: ink}, display.Style{Stroke: ink.WithAlpha(.5), Width: 1}
+		acceptedStyle = display.Style{Fill: ink}
+		missingStyle = display.Style{Stroke: ink.WithAlpha(.5), Width: 1}
 	}
 	if choice.ChosenTwice {
 		border.Stroke, border.Width = d.Danger, 2.5
 	}
 	d.Rect(border, x+.5, y-height/2+.5, w-1, height-1, height/2)
+
 	acceptorCount := acceptors.Len()
 	if acceptorCount > acceptorDotsMax {
 		text := strconv.Itoa(choice.Acceptors.Len()) + "/" + strconv.Itoa(acceptorCount)
 		d.Label(display.Style{Fill: acceptedStyle.Fill, FontSize: 10, Mono: true, Align: display.Middle}, x+w/2, y+3.5, text)
 		return
 	}
-	spacing := min(10, (w-10)/float64(acceptorCount))
+
+	spacing := min(dotPitch, (w-padding)/float64(acceptorCount))
 	dotX := x + w/2 - spacing*float64(acceptorCount-1)/2
 	for _, id := range acceptors.Members() {
 		if choice.Acceptors.Has(id) {

@@ -35,16 +35,19 @@ func Describe(s *view.Scene) (paragraphs []string) {
 
 func (d *drawing) describeRow(n *trace.Node) string {
 	lang, name := d.Run.Lang, d.Run.Name(n.ID)
-	first, last := n.SnapshotIndex+1, d.Shape().Len(d.moment(), n)
+	first := n.SnapshotIndex + 1
+	last := d.Shape().Len(d.moment(), n)
 	remark := ""
 	if n.SnapshotIndex > 0 {
 		remark = lang.Get("scene.snapshot", "index", d.Shape().Heading(d.moment(), n.SnapshotIndex))
 	} else if last == 0 {
 		remark = lang.Get("board.no-entries")
 	}
+
 	text := d.sentence(name, d.roleCaption(n), remark)
 	if last >= first+describedColumnsMax {
-		text, first = lang.Join(text, lang.Get("logs.earlier")), last-describedColumnsMax+1
+		text = lang.Join(text, lang.Get("logs.earlier"))
+		first = last - describedColumnsMax + 1
 	}
 	for i := first; i <= last; i++ {
 		text = lang.Join(text, d.describeCell(i, d.Shape().Cell(d.moment(), n, i)))
@@ -75,7 +78,8 @@ func (d *drawing) describeExchange() string {
 
 // describeCell calls a decided cell solid, as lessons do. The label of the picture says what that means for the algorithm.
 func (d *drawing) describeCell(column consensus.Index, cell shape.Cell) string {
-	lang, heading := d.Run.Lang, d.Shape().Heading(d.moment(), column)
+	lang := d.Run.Lang
+	heading := d.Shape().Heading(d.moment(), column)
 	switch {
 	case d.traits.IsKeyed:
 	case d.traits.HasChoices:
@@ -83,6 +87,7 @@ func (d *drawing) describeCell(column consensus.Index, cell shape.Cell) string {
 	default:
 		heading = lang.Get("logs.index", "index", heading)
 	}
+
 	var term, promise, status string
 	if cell.HasEntry && !d.Scene.Simplified && !d.traits.HidesTerms {
 		term = cmp.Or(cell.ID, d.Run.TermWord()+" "+d.Run.TermText(cell.Term))

@@ -208,6 +208,7 @@ func adviseRegions(f findings) []string {
 	const commit, progress = 0, 1 // the measures
 	paragraphs := []string{f.lang.Say("None of these clusters survives the loss of its largest region.")}
 	foundSurvivor := false
+
 	for regionsIndex := range f.Axes[1].Values {
 		paragraph := ""
 		for nodesIndex := range f.Axes[0].Values {
@@ -216,6 +217,7 @@ func adviseRegions(f findings) []string {
 				"nodes", f.valueLabel(0, nodesIndex), "regions", f.valueLabel(1, regionsIndex),
 				"median", commits.medianText(f.lang), "slowest", formatValue(f.lang, commits.percentile(95).value, "ms"),
 			}
+
 			stops := f.sample(nodesIndex, regionsIndex, progress).shareAboveZero() < 1
 			sentence := "{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), and survive that loss."
 			if stops {
@@ -230,6 +232,8 @@ func adviseRegions(f findings) []string {
 		}
 		paragraphs = append(paragraphs, paragraph)
 	}
+
+	// Surviving every run does not prove that a cluster always survives, so the advice ends with what that many runs do show.
 	runs := len(f.sample(0, 0, commit))
 	survivalShareMin, _ := shareInterval(1, float64(runs))
 	return append(paragraphs, f.lang.Say("Based on {runs} runs per case. A cluster counts as surviving if it survived all of them. With 95% confidence, it then survives at least {share} of such losses.",
@@ -243,8 +247,10 @@ func adviseMechanisms(f findings) []string {
 	bothIndex := len(f.Axes[0].Values) - 1
 	paragraphs := []string{""} // the summary is filled in at the end
 	var betterCount, worseCount int
+
 	for fault := range f.Axes[1].Values {
-		without, with := f.sample(0, fault, outageMeasure), f.sample(bothIndex, fault, outageMeasure)
+		without := f.sample(0, fault, outageMeasure)
+		with := f.sample(bothIndex, fault, outageMeasure)
 		withoutLow, withoutHigh := without.medianInterval()
 		withLow, withHigh := with.medianInterval()
 		verdict := "These runs show no clear difference."
@@ -260,6 +266,7 @@ func adviseMechanisms(f findings) []string {
 			"fault", f.valueLabel(1, fault), "without", describeOutage(f.lang, without), "with", describeOutage(f.lang, with)),
 			f.lang.Say(verdict)))
 	}
+
 	paragraphs[0] = f.lang.Say("In your network, PreVote and CheckQuorum together shorten the outage in {better} of {n} cases, and lengthen it in {worse}.",
 		"better", strconv.Itoa(betterCount), "worse", strconv.Itoa(worseCount), "n", strconv.Itoa(len(f.Axes[1].Values)))
 	return append(paragraphs, f.lang.Say("Based on {runs} runs per case. A difference counts if the 95% confidence intervals of the medians do not overlap.",

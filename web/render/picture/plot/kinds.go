@@ -143,24 +143,28 @@ func (p *picture) drawHorizontalAxis(area plotArea, horizontal scale, measure in
 	m := p.Measures[measure]
 	labelsEnd := 0.0 // the right edge of the last label
 	for _, tick := range horizontal.ticksFor(area.width / xTickSpacing) {
-		x, label := area.x(horizontal.fraction(tick)), formatValue(p.lang, tick, m.Unit)
+		x := area.x(horizontal.fraction(tick))
+		label := formatValue(p.lang, tick, m.Unit)
 		p.drawLine(gridColor.attributes(), x, area.y(0), x, area.y(1))
 		if x-textWidth(label)/2 >= labelsEnd {
 			p.drawText(x, p.y+fontSize, label, centered+smallFont+mutedColor.attributes())
 			labelsEnd = x + textWidth(label)/2
 		}
 	}
+
 	p.y += lineHeight
 	p.y += p.drawParagraph(area.x(0.5), p.y, area.width, p.lang.Say(m.Label), centered)
 }
 
 // drawCurve draws the distribution of a cell. The curve stays below 100% if some values are infinite.
 func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int, stroke string) {
-	s, unit := sampleOf(p.Results, cell, measure), p.Measures[measure].Unit
+	s := sampleOf(p.Results, cell, measure)
+	unit := p.Measures[measure].Unit
 	var curve []float64
 	for percent := 0; percent <= 100 && len(s) > 0; percent++ {
 		runPoint := s.percentile(percent)
-		x, y := area.x(horizontal.fraction(runPoint.value)), area.y(float64(percent)/100)
+		x := area.x(horizontal.fraction(runPoint.value))
+		y := area.y(float64(percent) / 100)
 		if math.IsInf(runPoint.value, 0) {
 			y = area.y(float64(max(percent-1, 0)) / 100)
 			if percent == 0 {
@@ -171,12 +175,14 @@ func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int, 
 			p.drawEndlessMark(x, y, pointAttributes(tooltip, runPoint.run, measure))
 			break
 		}
+
 		curve = append(curve, x, y)
 		if percent%5 == 0 || percent == 99 {
 			tooltip := describePercentile(p.lang, percent, runPoint.value, unit)
 			p.drawDot(x, y, 2, pointAttributes(cellName(p.lang, p.Results, cell)+tooltip, runPoint.run, measure))
 		}
 	}
+
 	p.drawLine(stroke, curve...)
 }
 
@@ -250,20 +256,24 @@ func (p *picture) drawQuantiles(pn panel) {
 // drawQuantileSeries draws the line and the band for one value of the second axis. Both have a gap where the median is
 // infinite.
 func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth float64, series, measure int) {
-	unit, seriesCount := p.Measures[measure].Unit, len(p.Axes[1].Values)
+	unit := p.Measures[measure].Unit
+	seriesCount := len(p.Axes[1].Values)
 	y := func(v float64) float64 { return area.y(vertical.fraction(v)) }
+
 	var medians, band []float64
 	flushLine := func() {
 		p.fillPolygon(`opacity=".14"`, band...)
 		p.drawLine(thickStroke, medians...)
 		medians, band = nil, nil
 	}
+
 	for column := range p.Axes[0].Values {
 		cell := column*seriesCount + series
 		x := area.left + (float64(column)+0.5)*columnWidth
 		for _, v := range paperValues(p.Results, cell, measure) {
 			p.drawPaperMark(x, y(inUnits(v.Value)), cell, v)
 		}
+
 		s := sampleOf(p.Results, cell, measure)
 		if len(s) == 0 {
 			continue
@@ -271,13 +281,17 @@ func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth 
 		attributes := func(statistic string, at runValue) string {
 			return pointAttributes(cellName(p.lang, p.Results, cell)+describeStatistic(p.lang, statistic, at.value, unit), at.run, measure)
 		}
-		low, median, high := s.percentile(5), s.percentile(50), s.percentile(95)
+		low := s.percentile(5)
+		median := s.percentile(50)
+		high := s.percentile(95)
 		if math.IsInf(median.value, 0) {
 			offset := endlessMarkGap * (float64(series) - float64(seriesCount-1)/2)
 			p.drawEndlessMark(x+offset, area.y(1)-6, attributes("median", median))
 			flushLine()
 			continue
 		}
+
+		// The band is one polygon. It grows at both ends, so that it runs back along the low values and out along the high ones.
 		medians = append(medians, x, y(median.value))
 		band = slices.Concat([]float64{x, y(low.value)}, band, []float64{x, y(high.value)})
 		p.drawDot(x, y(median.value), 3.5, attributes("median", median))
@@ -290,19 +304,23 @@ func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth 
 // drawBars draws means with their confidence intervals. A click on a bar opens the run that is nearest to its mean. For a
 // share of runs, it opens a run in which the measured event happened.
 func (p *picture) drawBars(pn panel) {
-	unit, seriesCount := p.Measures[pn.measure].Unit, len(p.Axes[1].Values)
+	unit := p.Measures[pn.measure].Unit
+	seriesCount := len(p.Axes[1].Values)
 	vertical := p.scaleOf(pn.measure, func(s sample) []float64 {
 		low, high := s.meanInterval(unit)
 		return []float64{low, high}
 	})
+
 	area, columnWidth := p.drawCategoryArea(pn, vertical)
 	if column := recommendedColumn(findings{p.Results, p.lang}); column >= 0 {
-		left, accent := area.left+float64(column)*columnWidth, seriesColor(0).attributes()
+		left := area.left + float64(column)*columnWidth
+		accent := seriesColor(0).attributes()
 		p.drawRectangle(left, area.top, columnWidth, area.height, `opacity=".14"`+accent)
 		label := p.lang.Say("{name}: {value}", "name", p.lang.Say("Recommended"), "value", formatSetting(p.lang, p.Axes[0].Values[column]))
 		x := min(left+columnWidth/2, area.x(1)-textWidth(label)/2) // the last columns are near the edge
 		p.drawText(x, area.top-3, label, centered+smallFont+` font-weight="600"`+accent)
 	}
+
 	barWidth := min(0.8*columnWidth/float64(seriesCount), barWidthMax)
 	y := func(v float64) float64 { return area.y(vertical.fraction(v)) }
 	for cell := range p.Cells {
@@ -317,6 +335,7 @@ func (p *picture) drawBars(pn panel) {
 			tooltip := cellName(p.lang, p.Results, cell) + describeStatistic(p.lang, "mean", mean,
 				unit) + " (" + formatInterval(p.lang, low, high, unit) + ")"
 			attributes := seriesColor(series).attributes() + pointAttributes(tooltip, linkedPoint.run, pn.measure)
+
 			if math.IsInf(mean, 0) {
 				p.drawEndlessMark(x, area.y(1)-6, attributes)
 			} else {
@@ -324,6 +343,7 @@ func (p *picture) drawBars(pn panel) {
 				p.drawLine("", x, y(low), x, y(high))
 			}
 		}
+
 		for _, v := range paperValues(p.Results, cell, pn.measure) {
 			p.drawPaperMark(x, y(inUnits(v.Value)), cell, v)
 		}
@@ -371,19 +391,25 @@ func (p *picture) drawField(area plotArea, cell, measure int) {
 			statistic, v = "median", s.percentile(50).value
 		}
 		tooltip := cellName(p.lang, p.Results, cell) + describeStatistic(p.lang, statistic, v, unit)
-		shade, text := fieldColor(v, unit), formatValue(p.lang, v, unit)
+		shade := fieldColor(v, unit)
+		text := formatValue(p.lang, v, unit)
 		const shareTolerance = 50 // a paper's share says only whether something works
 		if slices.ContainsFunc(paperValues(p.Results, cell, measure), func(paper sweep.PaperValue) bool {
 			return unit == "%" && math.Abs(v-inUnits(paper.Value)) > shareTolerance
 		}) {
-			shade, text, p.hasDisagreement = mutedColor, text+" ≠", true // green or orange would pass a verdict
+			// The value disagrees with the paper, so it gets no color that means good or bad.
+			shade = mutedColor
+			text += " ≠"
+			p.hasDisagreement = true
 		}
+
 		attributes := shade.attributes() + pointAttributes(tooltip, s.percentile(50).run, measure)
 		p.drawRectangle(area.left, area.top, area.width, area.height, `rx="4" opacity=".16"`+attributes)
 		p.drawText(area.x(0.5), area.top+16, text, centered)
 	} else if p.Cells[cell].Skipped {
 		p.drawText(area.x(0.5), area.top+16, p.lang.Say("not run"), centered+mutedColor.attributes())
 	}
+
 	for _, v := range paperValues(p.Results, cell, measure) {
 		p.drawText(area.x(0.5), area.top+33, p.lang.Say("paper: {value}", "value", formatPaperValue(p.lang, v)), centered+smallFont)
 	}

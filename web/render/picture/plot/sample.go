@@ -93,7 +93,8 @@ func (s sample) meanInterval(unit string) (low, high float64) {
 
 // shareInterval returns Wilson's 95% confidence interval for a share of n runs. It also works for shares of 0 and 1.
 func shareInterval(share, n float64) (low, high float64) {
-	middle, margin := share+z95*z95/(2*n), z95*math.Sqrt(share*(1-share)/n+z95*z95/(4*n*n))
+	middle := share + z95*z95/(2*n)
+	margin := z95 * math.Sqrt(share*(1-share)/n+z95*z95/(4*n*n))
 	high = (middle + margin) / (1 + z95*z95/n)
 	if share == 0 { // rounding would not give exactly 0
 		return 0, high

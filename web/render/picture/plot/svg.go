@@ -163,15 +163,18 @@ func (p *picture) drawPanels(k kind) {
 			}
 		}
 	}
+
 	columns := min(len(panels), max(int(p.width/k.panelWidthMin), 1))
 	if len(panels) == 4 && columns == 3 { // two full rows look better
 		columns = 2
 	}
+
 	for row := range slices.Chunk(panels, columns) {
 		top, bottom := p.y+4, p.y
 		columnWidth := (p.width - margin) / float64(columns)
 		for i, pn := range row {
-			pn.left, pn.width = margin+float64(i)*columnWidth, columnWidth-margin
+			pn.left = margin + float64(i)*columnWidth
+			pn.width = columnWidth - margin
 			p.y = top
 			k.draw(p, pn)
 			bottom = max(bottom, p.y)
@@ -278,7 +281,8 @@ func wrap(text string, width float64) (lines []string) {
 			lastBreak = i
 		}
 		if lastBreak > begin && textWidth(strings.TrimSpace(text[begin:i]+string(r))) > width {
-			lines, begin = append(lines, strings.TrimSpace(text[begin:lastBreak])), lastBreak
+			lines = append(lines, strings.TrimSpace(text[begin:lastBreak]))
+			begin = lastBreak
 		}
 	}
 	return append(lines, strings.TrimSpace(text[begin:]))

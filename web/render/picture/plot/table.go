@@ -19,18 +19,22 @@ func textField(text string) Field { return Field{Text: text, Run: -1} }
 
 // Table returns the numbers of a measure: a row of headings, and a row for each cell.
 func Table(lang *texts.Language, r sweep.Results, measure int) [][]Field {
-	rows, unit := make([][]Field, len(r.Cells)+1), r.Measures[measure].Unit
+	rows := make([][]Field, len(r.Cells)+1)
+	unit := r.Measures[measure].Unit
 	addColumn := func(heading string, field func(cell int) Field) {
 		rows[0] = append(rows[0], textField(lang.Say(heading)))
 		for c := range r.Cells {
 			rows[c+1] = append(rows[c+1], field(c))
 		}
 	}
-	samples, hasPaperValues := make([]sample, len(r.Cells)), false
+
+	samples := make([]sample, len(r.Cells))
+	hasPaperValues := false
 	for c := range r.Cells {
 		samples[c] = sampleOf(r, c, measure)
 		hasPaperValues = hasPaperValues || len(paperValues(r, c, measure)) > 0
 	}
+
 	addStatistic := func(heading string, field func(sample) Field) {
 		addColumn(heading, func(c int) Field {
 			if len(samples[c]) == 0 {
@@ -44,11 +48,13 @@ func Table(lang *texts.Language, r sweep.Results, measure int) [][]Field {
 			return Field{formatValue(lang, s.percentile(percent).value, unit), s.percentile(percent).run}
 		})
 	}
+
 	for i, axis := range r.Axes {
 		if axis.Name != "" {
 			addColumn(axis.Label, func(c int) Field { return textField(formatSetting(lang, r.Cells[c].Values[i])) })
 		}
 	}
+
 	addStatistic("runs", func(s sample) Field { return textField(strconv.Itoa(len(s))) })
 	addPercentile("min", 0)
 	addPercentile("median", 50)
@@ -59,6 +65,7 @@ func Table(lang *texts.Language, r sweep.Results, measure int) [][]Field {
 		low, high := s.meanInterval(unit)
 		return textField(formatInterval(lang, low, high, unit))
 	})
+
 	if hasPaperValues {
 		addColumn("In the paper", func(c int) Field {
 			var values []string

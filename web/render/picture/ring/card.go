@@ -180,6 +180,7 @@ func (l *layout) roleLabel(n *trace.Node, hasContents bool) string {
 func (l *layout) DrawCard(n *trace.Node) {
 	c := l.nodeCard(n)
 	size := l.card.fontSize
+
 	role := l.Run.Role(n.Role)
 	style := display.Style{Fill: l.Dim, Stroke: l.Paper, Width: 3, FontSize: uint8(display.FittedSize(c.role, l.card.width+roleOverhang, size)), Align: display.Middle}
 	leadsOrCampaigns := n.Up && (role.IsLeader || role.CollectsVotes)
@@ -190,6 +191,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 	if c.role != "" {
 		l.Label(style, x, c.roleBox.Y+size-1, c.role)
 	}
+
 	style.FontSize = uint8(l.noteFontSize())
 	for i, note := range c.notes {
 		style.Fill = l.Danger
@@ -199,6 +201,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 		half := display.TextWidth(note, l.noteFontSize(), display.Sans) / 2
 		l.Label(style, display.Clamp(x, half+2, l.W-half-2), c.roleBox.Y+float64(i-len(c.notes))*l.noteLineHeight()+size-2, note)
 	}
+
 	if len(c.data) > 0 {
 		border := display.Style{Fill: l.SurfaceColor(), Stroke: l.Faint, Width: 1.25}
 		if !n.Up {
@@ -208,6 +211,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 		}
 		l.drawData(n, &c, border)
 	}
+
 	for i := range c.chips {
 		l.drawChip(&c.chips[i], c.chipBoxes[i], n.Up)
 	}
@@ -217,6 +221,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 	b := c.dataBox
 	size := l.card.fontSize
+
 	disagrees := false
 	for _, line := range c.data {
 		disagrees = disagrees || line.Disagrees
@@ -225,6 +230,7 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 		border.Stroke = l.Danger
 	}
 	l.Rect(border, b.X, b.Y, b.W, b.H, l.card.cornerRadius())
+
 	padding := size * .55
 	for i, line := range c.data {
 		y := b.Y + l.card.lineHeight()/2 + size*.35 + float64(i)*l.card.lineSpacing()
@@ -239,6 +245,7 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 		case line.Disagrees:
 			style.Fill = l.Danger
 		}
+
 		value := display.ShortenCommand(line.Value, b.W-padding, size)
 		room := b.W - 2*padding
 		valueEms := display.BoldWidthFactor * display.TextWidth(value, 1, display.Sans)
@@ -254,6 +261,7 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 			l.drawFitted(style, b.Center().X, y, b.W-4, line.Value)
 		}
 	}
+
 	if c.hiddenLines > 0 && !l.Scene.Simplified {
 		l.drawHiddenCount(n, c, padding)
 	}

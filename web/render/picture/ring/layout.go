@@ -155,6 +155,7 @@ func (l *layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
 		reach = math.Sin(step * math.Round(float64(nodeCount)/4))
 		depth = -math.Cos(step * float64(nodeCount/2))
 	}
+
 	side := nodeRadius + cluster.HaloGap + 1
 	if l.W >= picture.NarrowWidth && nodeCount > 2 { // on a phone, the outer cards go above or below their nodes
 		side += l.card.width + 2
@@ -164,6 +165,7 @@ func (l *layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
 	if nodeCount <= 2 {
 		bottom -= l.card.height()
 	}
+
 	// Each attempt gives the cards more space: first at the sides, then above and below too.
 	const widthSteps, heightSteps = 4, 3
 	const ringRadiusMin = 12
@@ -171,10 +173,12 @@ func (l *layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
 		inset := float64(attempt/widthSteps) * l.card.height() / 3
 		rx := max((l.W-left)/2-side, ringRadiusMin) / reach * (1 - .08*float64(attempt%widthSteps))
 		ry := max((bottom-top-2*inset)/(1+depth), ringRadiusMin)
-		l.RadiusX, l.RadiusY = min(rx, ry*aspectMax), min(ry, rx/aspectMin)
+		l.RadiusX = min(rx, ry*aspectMax)
+		l.RadiusY = min(ry, rx/aspectMin)
 		if nodeCount <= 2 {
 			l.RadiusX = min(rx, l.W/4, 170)
 		}
+
 		l.Center = display.Pt(max(l.W/2, left+side+l.RadiusX*reach), (top+bottom)/2+l.RadiusY*(1-depth)/2)
 		l.placeNodes(nodeCount, nodeRadius)
 		if (l.NodeRadius >= nodeRadius*.8 || !l.card.hasRole) && l.placeCards(left) {
@@ -277,9 +281,11 @@ func (l *layout) placeClientColumn(clientCount int) {
 func (l *layout) placeClientRow(clientCount int) {
 	scale := max(1, l.clientRowHeight/clientRowHeight)
 	clientWidth := clientNameWidth * scale
-	boxWidth, boxHeight := clientBoxWidth*scale, clientBoxHeight*scale
+	boxWidth := clientBoxWidth * scale
+	boxHeight := clientBoxHeight * scale
 	step := min(clientWidth+boxWidth+16, (l.W-12)/max(float64(clientCount), 1))
 	l.ClientHalfSide = display.Clamp(step/2-2, 2, l.clientRowHeight/5)
+
 	l.ClientBoxes = make([]display.Box, clientCount)
 	for i := range clientCount {
 		p := display.Pt(l.W/2+(float64(i)-float64(clientCount-1)/2)*step, l.H-l.clientRowHeight*.66)

@@ -34,17 +34,24 @@ func (l *layout) hull(nodes consensus.NodeSet, r float64) (outline []display.Poi
 	const arcStep, sideSteps = .25, 14 // radians between two points of a corner; points on a side that is bent
 	members := nodes.Members()
 	corner := func(i int) display.Point { return l.Nodes[members[i%len(members)]-1] }
+
 	for i := range members {
-		before, a, b := corner(i+len(members)-1), corner(i), corner(i+1)
+		before := corner(i + len(members) - 1)
+		a := corner(i)
+		b := corner(i + 1)
 		from, along := a.Sub(before).Unit(), b.Sub(a).Unit()
 		start := math.Atan2(-from.X, from.Y)
 		turn := math.Mod(math.Atan2(-along.X, along.Y)-start+4*math.Pi, 2*math.Pi)
+
+		// A single node has no sides to take directions from, so its one corner is the whole circle.
 		if len(members) == 1 {
 			turn = 2 * math.Pi
 		}
-		for k, steps := 0., math.Ceil(turn/arcStep+.01); k <= steps; k++ {
+		steps := math.Ceil(turn/arcStep + .01)
+		for k := 0.; k <= steps; k++ {
 			outline = append(outline, display.Polar(a, r, start+turn*k/steps))
 		}
+
 		outward := along.TurnRight().Times(-1)
 		depth := 0.
 		bend := func(f float64) float64 { return (1 - math.Cos(2*math.Pi*f)) / 2 }
@@ -56,6 +63,7 @@ func (l *layout) hull(nodes consensus.NodeSet, r float64) (outline []display.Poi
 				depth = max(depth, min((r+l.HullRadius()-height)/bend(f), 1.7*r))
 			}
 		}
+
 		for k := 1.; depth > 0 && k < sideSteps; k++ {
 			outline = append(outline, display.Lerp(a, b, k/sideSteps).Add(outward.Times(r-depth*bend(k/sideSteps))))
 		}

@@ -98,11 +98,14 @@ func (l *layout) wallAround(seg segment) []display.Point {
 	anglePerNode := 2 * math.Pi / n
 	startAngle := l.nodeAngle(seg.firstNode, len(l.Nodes)) - anglePerNode/2
 	endAngle := startAngle + anglePerNode*float64(seg.nodeCount)
+
 	outerRadius := 1 + (l.NodeRadius+cluster.HaloGap)/min(l.RadiusX, l.RadiusY)
-	a, b := l.pointOnRing(startAngle, outerRadius), l.pointOnRing(endAngle, outerRadius)
+	a := l.pointOnRing(startAngle, outerRadius)
+	b := l.pointOnRing(endAngle, outerRadius)
 	apex := l.pointOnRing((startAngle+endAngle)/2, l.wallDepth((endAngle-startAngle)/2, anglePerNode))
 	control := apex.Times(2).Sub(display.Lerp(a, b, .5)) // control point of a parabola through the apex
 	curve := cluster.Lane{From: a, Control: control, To: b}
+
 	const pixelsPerStep, stepsMin = 4, 24
 	steps := int(a.DistanceTo(b)/pixelsPerStep) + stepsMin
 	yMax := l.wallBottom()
@@ -144,7 +147,8 @@ func (l *layout) wallDepth(halfAngle, anglePerNode float64) float64 {
 		return 0
 	}
 	radius := min(l.RadiusX, l.RadiusY)
-	ownDepth, neighborDepth := math.Cos(halfAngle-anglePerNode/2), math.Cos(halfAngle+anglePerNode/2)
+	ownDepth := math.Cos(halfAngle - anglePerNode/2)
+	neighborDepth := math.Cos(halfAngle + anglePerNode/2)
 	clearance := 1.1*l.NodeRadius + 20 // in pixels, from the center of a node
 	depth := min((ownDepth+neighborDepth)/2, ownDepth-clearance/radius)
 	return max(depth, neighborDepth+(cluster.WallHalfWidth+1)/radius)

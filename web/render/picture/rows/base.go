@@ -47,9 +47,12 @@ func (*Base) DrawTimers() {}
 
 // DrawCountdown draws a text in a box, and below it a bar of the time that a timer has left.
 func (l *Base) DrawCountdown(text string, timer trace.Timer, b display.Box) {
-	color, y, height := l.TextOfHue(view.NamedHue("orange")), b.Y+b.H*.62, min(7*l.Scale, b.H*.3)
+	color := l.TextOfHue(view.NamedHue("orange"))
 	style := display.Style{Fill: color, Stroke: l.Paper, Width: 3, Bold: true}
 	l.WriteCentered(text, display.Box{X: b.X - 4, Y: b.Y, W: b.W + 8, H: b.H * .55}, style, 11*l.Scale)
+
+	y := b.Y + b.H*.62
+	height := min(7*l.Scale, b.H*.3)
 	l.DrawTimerBar(timer, color, display.Box{X: b.X, Y: y, W: b.W, H: height})
 }
 

@@ -77,7 +77,9 @@ func (l *Base) cellStyle(n *trace.Node, c *Cell) (frame display.Style, ink displ
 func (l *Base) writeTitleAndText(c *Cell, b display.Box, ink display.RGBA) {
 	line, size := b, min(12*l.Scale, b.H*.8)
 	if b.H >= 24 {
-		line.Y, line.H, size = b.Y+b.H/2, b.H*.44, min(size, b.H*.38)
+		line.Y = b.Y + b.H/2
+		line.H = b.H * .44
+		size = min(size, b.H*.38)
 		l.WriteCentered(c.Text, line, display.Style{Fill: ink}, size)
 		line.Y -= line.H
 	}

@@ -12,12 +12,16 @@ import (
 
 // DrawClient draws a client beside the rows: its name, and its icon if there is room.
 func (l *Base) DrawClient(i int, x inspect.Exchange) {
-	id, b, scale := consensus.Client(i+1), l.Plates[i], l.Scale
-	frame, name := display.Style{Fill: l.SurfaceColor(), Stroke: l.Text, Width: 1.5}, l.Run.Name(id)
+	id := consensus.Client(i + 1)
+	b := l.Plates[i]
+	scale := l.Scale
+	frame := display.Style{Fill: l.SurfaceColor(), Stroke: l.Text, Width: 1.5}
 	if l.IsHighlighted(id) {
 		frame.Stroke, frame.Width = l.Accent, 3
 	}
 	l.Rect(frame, b.X, b.Y, b.W, b.H, 6*scale)
+
+	name := l.Run.Name(id)
 	if icon := b.H * .7; display.TextWidth(name, 13*scale, display.Sans)+icon < b.W {
 		l.DrawClientIcon(i, x, display.Pt(b.X+icon*.6, b.Center().Y), b.H*.19)
 		b.X, b.W = b.X+icon, b.W-icon-2*scale
@@ -40,7 +44,8 @@ func IsAppend(x inspect.Exchange) bool {
 // Reword replaces the position that an append returns with a word.
 func (l *Base) Reword(x inspect.Exchange) inspect.Exchange {
 	if _, err := strconv.Atoi(x.Response); err == nil && (l.Run.IsPipeline() || IsAppend(x)) {
-		x.Request, x.Response = x.Brief, l.Run.Lang.Get("rows.confirmed")
+		x.Request = x.Brief
+		x.Response = l.Run.Lang.Get("rows.confirmed")
 	}
 	return x
 }
@@ -65,11 +70,13 @@ func (l *Base) DrawExchanges(i int, last inspect.Exchange) {
 func (l *Base) history(i int) ([]inspect.Exchange, []display.Box) {
 	const operationsMax = 3
 	for limit := operationsMax; ; limit-- {
-		history, space := inspect.RecentExchanges(l.Run, l.Scene.Cursor, consensus.Client(i+1), limit), l.ClientBoxes[i]
+		history := inspect.RecentExchanges(l.Run, l.Scene.Cursor, consensus.Client(i+1), limit)
+		space := l.ClientBoxes[i]
 		var spaces [operationsMax]display.Box
 		for k, x := range history {
 			spaces[k] = space
-			if space.Y += space.H + 6; x.Problem != "" {
+			space.Y += space.H + 6
+			if x.Problem != "" {
 				space.Y += space.H * .6
 			}
 		}
@@ -84,7 +91,8 @@ func (l *Base) drawConnections() {
 	for i := range l.Clients {
 		client := consensus.Client(i + 1)
 		if n := l.State.Node(inspect.LastExchange(l.Run, l.Scene.Cursor, client).Responder); n != nil {
-			lane, style := l.Layout.Route(n.ID, client), display.Style{Stroke: l.Dim.WithAlpha(.8), Width: 1.5}
+			lane := l.Layout.Route(n.ID, client)
+			style := display.Style{Stroke: l.Dim.WithAlpha(.8), Width: 1.5}
 			if !n.Up {
 				style.DashOn, style.DashOff = 4, 4
 			}

@@ -12,10 +12,12 @@ import (
 func (l *Base) DrawSeat(id consensus.NodeID, b display.Box) {
 	const sizeMin = 9
 	seat, size := l.SeatStatus(id), l.LabelSize()
-	name, status := seat.PersonName, cmp.Or(seat.GoneLabel, seat.AwayLabel)
+	name := seat.PersonName
+	status := cmp.Or(seat.GoneLabel, seat.AwayLabel)
 	if name == "" && status == "" {
 		return
 	}
+
 	style := display.Style{Fill: l.Text, Bold: seat.IsLocal || l.ShowsPeople}
 	if l.IsHighlighted(id) { // the halo would strike it through
 		style.Stroke, style.Width = l.Paper, 4
@@ -26,6 +28,7 @@ func (l *Base) DrawSeat(id consensus.NodeID, b display.Box) {
 	if status != "" {
 		style.Fill = l.Dim
 	}
+
 	if status != "" || display.TextWidth(name, size, display.Sans) > b.W {
 		name = seat.FirstName()
 	}
@@ -34,7 +37,8 @@ func (l *Base) DrawSeat(id consensus.NodeID, b display.Box) {
 		if b.H >= 1.7*l.LabelSize() {
 			b.H /= 2
 			l.WriteCentered(name, b, style, min(size, b.H))
-			b.Y, style.Bold = b.Y+b.H, false
+			b.Y += b.H
+			style.Bold = false
 		} else if room := b.W - display.TextWidth(" · "+status, sizeMin, display.Sans); room >= 2*sizeMin {
 			line = display.Shorten(name, room, sizeMin, display.Sans) + " · " + status
 		}

@@ -36,7 +36,9 @@ func (l *stack) drawSets(outline func(k int, first, last consensus.NodeID) displ
 			for set.Nodes.Has(last + 1) {
 				last++
 			}
-			b, radius := outline(k, first, last), min(10*l.Scale, l.step/3)
+
+			b := outline(k, first, last)
+			radius := min(10*l.Scale, l.step/3)
 			l.Rect(style, b.X, b.Y, b.W, b.H, radius)
 			if x := b.X + float64(k)*b.W; above.W > 0 {
 				l.Line(style, x, above.Y+above.H-radius, x, b.Y+radius)

@@ -24,19 +24,25 @@ type stack struct {
 // is the consumer, and stands to the right of the trays. So does the last client beside sets, which leaves each history more room.
 func newStack(d *cluster.Drawing, space cluster.Space, isPipeline, hasSets bool) stack {
 	w, h, nodeCount, clientCount := d.W, d.H, space.Nodes, space.Clients
-	leftCount, sides := clientCount, float64(min(clientCount, 1))
+	leftCount := clientCount
+	sides := float64(min(clientCount, 1))
 	if (isPipeline || hasSets) && clientCount > 1 {
 		leftCount, sides = clientCount-1, 2
 	}
+
 	rowCount := float64(max(nodeCount, 1))
 	scale := display.Clamp(min(w/540, h/max(rowCount, float64(leftCount))/72), 1, 1.8)
 	step := min((h-2)/rowCount, 92*scale)
 	l := stack{Base: Base{Drawing: d, Scale: scale}, step: step}
-	content := step // the height that a row's node and tray may use
+
+	const trayShare = .84 // the share of a row's content that its tray and role may fill
+	content := step       // the height that a row's node and tray may use
 	switch {
 	case hasSets && step >= 58:
 		step = min(step, (h-8)/rowCount)
-		l.step, l.hasBands, content = step, true, (step-32*scale)/.84
+		l.step = step
+		l.hasBands = true
+		content = (step - 32*scale) / trayShare
 	case hasSets:
 		step = min(step, max(h-32*scale, 1)/rowCount)
 		l.step, content = step, step*.9
@@ -44,7 +50,9 @@ func newStack(d *cluster.Drawing, space cluster.Space, isPipeline, hasSets bool)
 		l.RoleHeight = 14 * scale
 	}
 	l.NodeRadius = display.Clamp(min(step*.28, content*.42), 8, 19*scale)
-	clientWidth, nodeWidth := min(96*scale, w*.245), 2*(l.NodeRadius+cluster.OutlineGap)
+
+	clientWidth := min(96*scale, w*.245)
+	nodeWidth := 2 * (l.NodeRadius + cluster.OutlineGap)
 	free := max(w-8-sides*clientWidth-nodeWidth, 40)
 	trayWidth := min(free*.84, free-(w-300)*.22, 250*scale)
 	if hasSets { // leave room for the outlines
@@ -52,37 +60,46 @@ func newStack(d *cluster.Drawing, space cluster.Space, isPipeline, hasSets bool)
 	}
 	gaps := min(free-trayWidth, 130*scale)
 	l.linkWidth = gaps * (1 - .25*max(sides-1, 0))
+
 	l.Columns = int(display.Clamp(trayWidth/(58*scale), 2, 4))
 	if hasSets {
 		l.Columns = max(1, int(trayWidth/(80*scale)))
 	}
+
 	left := 4 + (free-trayWidth-gaps)/2
 	x := left + min(sides, 1)*clientWidth + l.linkWidth + nodeWidth/2
-	l.Center, l.RadiusX, l.RadiusY = display.Pt(x, h/2), w/2, h/2
-	trayHeight := display.Clamp(content*.84-l.RoleHeight, 12, 46*scale)
+	l.Center = display.Pt(x, h/2)
+	l.RadiusX, l.RadiusY = w/2, h/2
+	trayHeight := display.Clamp(content*trayShare-l.RoleHeight, 12, 46*scale)
 	for i := range nodeCount {
 		y := h/2 + (float64(i)-(rowCount-1)/2)*step + l.RoleHeight/2
 		l.Nodes = append(l.Nodes, display.Pt(x, y))
 		l.wallGaps = append(l.wallGaps, (step+l.RoleHeight)/2)
 		l.Cards = append(l.Cards, display.Box{X: x + nodeWidth/2, Y: y - trayHeight/2, W: trayWidth, H: trayHeight})
 	}
+
+	const plateHeightMax = 32
 	clientStep := min(h/float64(max(leftCount, 1)), 156*scale)
-	below := max(42*scale, clientStep-32*scale-2) // at least a request, its response and a problem
+	below := max(42*scale, clientStep-plateHeightMax*scale-2) // at least a request, its response and a problem
 	if clientStep < below+16 {
 		below = 0
 	}
 	l.HistoryHeight = below - 4*scale
-	l.ClientHalfSide = display.Clamp(clientStep-below-2, 4, 32*scale) / 2
+	l.ClientHalfSide = display.Clamp(clientStep-below-2, 4, plateHeightMax*scale) / 2
+
 	for i := range clientCount {
 		p := display.Pt(left+clientWidth/2, (h-below)/2+(float64(i)-float64(leftCount-1)/2)*clientStep)
 		if i == leftCount {
 			p = display.Pt(w-p.X, (h-below)/2)
 		}
-		plate, exchange := display.BoxAround(p, display.Pt(clientWidth-8, 2*l.ClientHalfSide)), display.Box{}
+		plate := display.BoxAround(p, display.Pt(clientWidth-8, 2*l.ClientHalfSide))
+		var exchange display.Box
 		if below > 0 {
 			exchange = display.Box{X: p.X - clientWidth/2, Y: plate.Y + plate.H + 6*scale, W: clientWidth, H: 22 * scale}
 		}
-		l.Clients, l.ClientBoxes, l.Plates = append(l.Clients, p), append(l.ClientBoxes, exchange), append(l.Plates, plate)
+		l.Clients = append(l.Clients, p)
+		l.ClientBoxes = append(l.ClientBoxes, exchange)
+		l.Plates = append(l.Plates, plate)
 	}
 	return l
 }
@@ -93,19 +110,24 @@ func (l *stack) Route(from, to consensus.NodeID) cluster.Lane {
 	if from.IsClient() {
 		return l.Route(to, from).Reversed()
 	}
+
 	p, radius := l.Nodes[from-1], l.NodeRadius+cluster.ArcGap
 	if to.IsClient() {
 		plate := l.Plates[to-consensus.ClientFirst]
-		start, end := display.Pt(p.X-radius, p.Y), display.Pt(plate.X+plate.W, plate.Center().Y)
+		start := display.Pt(p.X-radius, p.Y)
+		end := display.Pt(plate.X+plate.W, plate.Center().Y)
 		if tray := l.Cards[from-1]; plate.X > p.X {
 			start.X, end.X = tray.X+tray.W, plate.X
 		}
 		return cluster.Lane{From: start, Control: display.Lerp(start, end, .5), To: end}
 	}
+
 	q := l.Nodes[to-1]
-	down, reach := math.Copysign(1, q.Y-p.Y), max(.15, 1-.8*l.step/math.Abs(q.Y-p.Y))
+	down := math.Copysign(1, q.Y-p.Y)
+	reach := max(.15, 1-.8*l.step/math.Abs(q.Y-p.Y))
 	bulge := (min(l.linkWidth, l.step)+10)*reach + 4 + 3*down
-	p, q = display.Polar(p, radius, math.Pi-down*(1-reach)), display.Polar(q, radius, math.Pi+down*(1-reach))
+	p = display.Polar(p, radius, math.Pi-down*(1-reach))
+	q = display.Polar(q, radius, math.Pi+down*(1-reach))
 	return cluster.Lane{From: p, Control: display.Pt(p.X-2*bulge, (p.Y+q.Y)/2), To: q}
 }
 

@@ -56,39 +56,54 @@ func NewTable(d *cluster.Drawing, space cluster.Space) Table {
 // NewTieredTable places a low row for each head above the other rows, of which there must be at least one. It leaves a
 // line above the cells for headings, and one below for markers. A narrow surface has all clients on the left.
 func NewTieredTable(d *cluster.Drawing, space cluster.Space, headCount int) Table {
-	w, h, heads, others := d.W, d.H, float64(headCount), float64(space.Nodes-headCount)
+	const headShare = .88     // the height of a head's row, as a share of another row's
+	const reservedLines = 2.3 // for the headings and the markers
+	w, h := d.W, d.H
+	heads := float64(headCount)
+	others := float64(space.Nodes - headCount)
 	l := Table{stack: newStack(d, space, w >= WideWidth /* isPipeline */, false /* hasSets */), Heads: headCount}
+
 	columnsMin := 3.
 	if space.HasSeats {
-		l.seatWidth, columnsMin = min(60*l.Scale, l.Cards[0].W/3), 2
+		l.seatWidth = min(60*l.Scale, l.Cards[0].W/3)
+		columnsMin = 2
 	}
+	l.Columns = int(display.Clamp((l.Cards[0].W-l.seatWidth)/(56*l.Scale), columnsMin, 4))
+
 	line := min(l.LabelSize()+3, h/12)
-	l.RoleHeight, l.Columns = line, int(display.Clamp((l.Cards[0].W-l.seatWidth)/(56*l.Scale), columnsMin, 4))
-	l.step = min((h-2.3*line)/(others+.88*heads), 68*l.Scale)
+	l.RoleHeight = line
+	l.step = min((h-reservedLines*line)/(others+headShare*heads), 68*l.Scale)
 	if l.step < 36 {
 		l.RoleHeight = 0
 	}
 	l.NodeRadius = display.Clamp(l.step*.29, 8, l.NodeRadius)
-	y := (h - 2.3*line - l.step*(others+.88*heads)) / 2
+
+	y := (h - reservedLines*line - l.step*(others+headShare*heads)) / 2
 	for i := range l.Nodes {
 		card := &l.Cards[i]
 		card.X += l.seatWidth
 		card.W = max(card.W-l.seatWidth-4*l.Scale, 24)
+
 		if i == headCount {
 			y += line
 		}
 		if i < headCount {
 			card.H = min(l.step*.7, 2.3*line)
-			card.Y, y = y+(l.step*.86-card.H)/2, y+l.step*.88
+			card.Y = y + (l.step*.86-card.H)/2
+			y += l.step * headShare
 		} else {
 			card.H = (l.step - l.RoleHeight) * .74
-			card.Y, y = y+l.RoleHeight+card.H*.05, y+l.step
+			card.Y = y + l.RoleHeight + card.H*.05
+			y += l.step
 		}
+
 		l.Nodes[i].Y = card.Center().Y
 		id := consensus.NodeID(i + 1)
 		l.wallGaps[i] = l.Nodes[i].Y - l.outline(id, id).Y + cluster.WallHalfWidth
 	}
-	if w >= WideWidth && space.Clients > 0 && space.Clients <= 2 { // the clients make room for the names of the tiers
+
+	// The clients make room for the names of the tiers.
+	if w >= WideWidth && space.Clients > 0 && space.Clients <= 2 {
 		shift := min(l.Nodes[headCount].Y-l.Clients[0].Y, h-l.ClientBoxes[0].Y-l.HistoryHeight)
 		for i := range l.Clients {
 			l.Clients[i].Y += shift
@@ -96,6 +111,7 @@ func NewTieredTable(d *cluster.Drawing, space cluster.Space, headCount int) Tabl
 			l.Plates[i].Y += shift
 		}
 	}
+
 	tray := l.Cards[headCount]
 	gap := min(6*l.Scale, tray.W/8)
 	l.firstCell = display.Box{X: gap / 2, W: tray.W/float64(l.Columns) - gap, H: tray.H}
@@ -148,7 +164,8 @@ func (l *Table) CellBox(id consensus.NodeID, column int) display.Box {
 // MarkerBox returns the label of marker k, which is centered below its line if there is room.
 func (l *Table) MarkerBox(k int) (b display.Box, lineX float64) {
 	m := l.contents.Markers[k]
-	bottom, size := consensus.NodeID(len(l.Nodes)), l.LabelSize()
+	bottom := consensus.NodeID(len(l.Nodes))
+	size := l.LabelSize()
 	row := l.outline(bottom, bottom)
 	lineX = l.CellBox(bottom, m.Column).X - 3*l.Scale
 	width := display.TextWidth(m.Label, size, display.Sans) * 1.3
@@ -236,7 +253,9 @@ func (l *Table) DrawCard(n *trace.Node) {
 
 // DrawPointer frames the cell of a node's entry if a lesson points at it.
 func (l *Base) DrawPointer(id consensus.NodeID, i consensus.Index, cell display.Box) {
-	if p, b := l.Scene.Pointer, cell.Grown(2); p.Nodes.Has(id) && p.Entry == i {
+	p := l.Scene.Pointer
+	if p.Nodes.Has(id) && p.Entry == i {
+		b := cell.Grown(2)
 		l.Rect(display.Style{Stroke: l.Text, Width: 2}, b.X, b.Y, b.W, b.H, 6*l.Scale)
 	}
 }
@@ -247,18 +266,22 @@ func (l *Table) DescribeCard(n *trace.Node) []string { return DescribeCells(l.co
 // DrawStatus writes notes above a row, clear of the markers and the labels of sets. RoleHeight must not be 0.
 func (l *Table) DrawStatus(n *trace.Node, notes []string) {
 	tray, size := l.Cards[n.ID-1], l.LabelSize()
-	left, right, y := tray.X+3*l.Scale, tray.X+tray.W, l.outline(n.ID, n.ID).Y+size
+	left := tray.X + 3*l.Scale
+	right := tray.X + tray.W
+	y := l.outline(n.ID, n.ID).Y + size
 	for k := range l.sets {
 		if label := l.SetLabelBox(k); label.W > 0 && math.Abs(label.Y+size-y) < size {
 			right = label.X - 4
 		}
 	}
+
 	text := strings.Join(notes, " · ")
 	for k := range l.contents.Markers {
 		if _, x := l.MarkerBox(k); int(n.ID) > l.Heads+1 && right-x > x-left && left+display.TextWidth(text, size, display.Sans) > x {
 			left = x + 4
 		}
 	}
+
 	if text != "" && right-left > 2*size {
 		text, size = display.Fit(text, right-left, size)
 		l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size)}, left, y, text)

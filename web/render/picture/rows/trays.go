@@ -43,7 +43,8 @@ func (l *trays) Update() {
 // second further down and to the right, so that neither hides the other's edge.
 func (l *trays) setBox(k int, first, last consensus.NodeID) display.Box {
 	shift := float64(k) * 4 * l.Scale
-	left, tray := l.Center.X-l.NodeRadius-cluster.OutlineGap, l.Cards[0]
+	left := l.Center.X - l.NodeRadius - cluster.OutlineGap
+	tray := l.Cards[0]
 	inset := 2 * l.Scale
 	if l.hasBands { // stay clear of the other set's label
 		inset = 14 * l.Scale
@@ -61,11 +62,13 @@ func (l *trays) placeSet(k int, set shape.Set) placedSet {
 	if len(members) == 0 {
 		return placedSet{}
 	}
+
 	id, height := members[k*(len(members)-1)], 14*l.Scale
 	outline := l.setBox(k, id, id)
 	b := display.Box{X: outline.X + 4*l.Scale, Y: outline.Y + 1, W: l.setLabelWidth(set, outline), H: height}
 	if k == 1 {
-		b.X, b.Y = outline.X+outline.W-4*l.Scale-b.W, outline.Y+outline.H-height-1
+		b.X = outline.X + outline.W - 4*l.Scale - b.W
+		b.Y = outline.Y + outline.H - height - 1
 	}
 	if !l.hasBands {
 		b.Y = float64(k) * (l.H - height)
@@ -120,13 +123,16 @@ func (l *trays) drawCaption(n *trace.Node, tray display.Box, table *view.Table, 
 			tray.W = label.X - tray.X
 		}
 	}
+
 	activity := l.activity(n)
 	l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size), Bold: leads}, tray.X+2, y, display.Shorten(activity, tray.W, size, display.Sans))
+
 	note := strings.Join(l.Notes(n.ID), " · ")
 	style := display.Style{Fill: l.Danger, FontSize: uint8(size), Bold: true, Align: display.End}
 	room := tray.W - display.TextWidth(activity, size, display.Sans) - 2*size
 	if rule := table.Deletions[n.ID]; rule != 0 && l.Columns > 2 {
-		if note = l.Run.Lang.Say(l.Run.Rule(rule).Title); display.TextWidth(note, size, display.Sans) > room {
+		note = l.Run.Lang.Say(l.Run.Rule(rule).Title)
+		if display.TextWidth(note, size, display.Sans) > room {
 			note = l.Run.Lang.Get("rows.deleted")
 		}
 	}
@@ -206,22 +212,29 @@ func (l *trays) drawItem(item view.Item, b display.Box, atLeader bool) {
 	scale := l.Scale
 	text, problem := l.itemTexts(item)
 	blue, ink := l.ColorsOfHue(cmp.Or(item.Hue, view.NamedHue(item.Value), view.NamedHue("blue")))
-	frame, upper, lower := display.Style{Fill: blue}, item.Name, item.Value
+	frame := display.Style{Fill: blue}
+	upper, lower := item.Name, item.Value
+
 	switch {
 	case problem != "":
-		if ink, upper, lower = l.Dim, text, problem; atLeader || item.IsLost {
+		upper, lower = text, problem
+		ink = l.Dim
+		if atLeader || item.IsLost {
 			ink = l.Danger
 		}
 		frame = display.Style{Fill: ink.WithAlpha(.06), Stroke: ink, Width: 1.5, DashOn: 4, DashOff: 3}
 	case item.Timestamp > 0:
 		if item.IsTombstone {
-			frame, ink = display.Style{Fill: l.Dim.WithAlpha(.2), Stroke: blue, Width: 1.5}, l.Text
+			frame = display.Style{Fill: l.Dim.WithAlpha(.2), Stroke: blue, Width: 1.5}
+			ink = l.Text
 			if display.TextWidth(text, 9, display.Sans)*display.BoldWidthFactor > b.W-4 {
 				key := strings.TrimSuffix(text, l.Run.Lang.Get("register.empty", "key", ""))
 				text = l.Run.Lang.Get("rows.tombstone.short", "key", key)
 			}
 		}
-		upper, lower = text, l.Run.Lang.Get("rows.timestamp", "time", strconv.Itoa(item.Timestamp))
+
+		upper = text
+		lower = l.Run.Lang.Get("rows.timestamp", "time", strconv.Itoa(item.Timestamp))
 		if display.TextWidth(lower, 9, display.Sans) > b.W-4 {
 			lower = "t = " + strconv.Itoa(item.Timestamp)
 		}
@@ -229,12 +242,16 @@ func (l *trays) drawItem(item view.Item, b display.Box, atLeader bool) {
 			text = line
 		}
 	case item.IsDelivered:
-		frame.Fill, ink, upper, lower = l.Dim.WithAlpha(.2), l.Text, text, l.Run.Lang.Get("rows.delivered")
+		frame.Fill, ink = l.Dim.WithAlpha(.2), l.Text
+		upper = text
+		lower = l.Run.Lang.Get("rows.delivered")
 	case item.IsPending:
-		frame, ink = display.Style{Fill: blue.WithAlpha(.2), Stroke: blue, Width: 1.5}, l.Text
+		frame = display.Style{Fill: blue.WithAlpha(.2), Stroke: blue, Width: 1.5}
+		ink = l.Text
 	case item.IsInitial:
 		frame.Fill, ink = l.Dim.WithAlpha(.14), l.Text
 	}
+
 	l.Rect(frame, b.X, b.Y, b.W, b.H, 5*scale)
 	l.writeItem(text, upper, lower, b, ink)
 }
@@ -247,7 +264,8 @@ func (l *trays) writeItem(text, upper, lower string, b display.Box, ink display.
 		return
 	}
 	for i, line := range [...]string{upper, lower} {
-		style, size := display.Style{Fill: ink, Bold: (i == 0) == (upper == text)}, 3+7*scale
+		style := display.Style{Fill: ink, Bold: (i == 0) == (upper == text)}
+		size := 3 + 7*scale
 		if style.Bold {
 			size = min(13*scale, b.H*.42)
 		}

@@ -41,7 +41,9 @@ func stripEnd(latest consensus.Time) consensus.Time {
 func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 	theme := display.PanelTheme(s.Dark)
 	seenUntil := picture.LatestSeen(s)
-	sc.stripLeft, sc.stripWidth = stripMargin, max(1, w-2*stripMargin)
+	sc.stripLeft = stripMargin
+	sc.stripWidth = max(1, w-2*stripMargin)
+
 	l.Layer(0)
 	scale := view.NewScale(seenUntil, s.Run, sc.OtherRuns...)
 	for i, run := range append([]*view.Run{s.Run}, sc.OtherRuns...) {
@@ -54,7 +56,9 @@ func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 	if h >= heightForTimesMin {
 		sc.drawTimes(l, theme, s.Run, w, h-4)
 	}
-	first, last := sc.layOutStrip(0, h), sc.layOutStrip(len(sc.OtherRuns), h)
+
+	first := sc.layOutStrip(0, h)
+	last := sc.layOutStrip(len(sc.OtherRuns), h)
 	top, bottom := first.barTop, last.barTop+last.barHeight
 	sc.drawMarkers(l, theme, top+first.barHeight/2, seenUntil)
 	l.Line(display.Style{Stroke: theme.Dim, Width: 1}, sc.xOfMoment(seenUntil), top-3, sc.xOfMoment(seenUntil), bottom+3)
@@ -120,15 +124,17 @@ func (sc *Scrubber) xOfMoment(t consensus.Time) float64 { return sc.stripLeft + 
 // drawTimes writes round times below the strips, where there is space. w is the width of the surface.
 func (sc *Scrubber) drawTimes(l *display.List, theme *display.Theme, run *view.Run, w, baseline float64) {
 	m := &sc.model
+	const fontSize = 10
 	const tickGapMin = 96 // in pixels
 	step := picture.TickStep(m.CompressedEnd, sc.stripWidth, tickGapMin)
 	nextLabelX := 0.
 	for compressed := consensus.Time(0); compressed <= m.CompressedEnd; compressed += step {
 		t := picture.FirstTickFrom(m.Scale.Expand(compressed), step)
 		text := picture.TickLabel(t, step)
-		x, halfWidth := sc.xOfMoment(t), display.TextWidth(text, 10, display.Mono)/2
+		x := sc.xOfMoment(t)
+		halfWidth := display.TextWidth(text, fontSize, display.Mono) / 2
 		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Compress(t) <= m.CompressedEnd {
-			l.Label(display.Style{Fill: theme.Dim, FontSize: 10, Mono: true, Align: display.Middle}, x, baseline, text)
+			l.Label(display.Style{Fill: theme.Dim, FontSize: fontSize, Mono: true, Align: display.Middle}, x, baseline, text)
 			nextLabelX = x + halfWidth + 12
 		}
 	}
@@ -199,6 +205,7 @@ func (sc *Scrubber) Pick(p display.Point, reach float64, s *view.Scene) view.Pic
 	if markerDistance < min(reach, markerReach) {
 		return pick
 	}
+
 	eventDistance := min(reach, eventReach)
 	for _, m := range sc.model.Marks {
 		if m.Kind == view.MarkCommit {
@@ -206,7 +213,9 @@ func (sc *Scrubber) Pick(p display.Point, reach float64, s *view.Scene) view.Pic
 		}
 		if d := math.Abs(sc.stripLeft + float64(m.X) - p.X); d < eventDistance {
 			if e := s.Run.Event(m.FirstEvent); e.T <= picture.LatestSeen(s) {
-				eventDistance, pick.T, pick.Event = d, e.T, m.FirstEvent+1
+				eventDistance = d
+				pick.T = e.T
+				pick.Event = m.FirstEvent + 1
 			}
 		}
 	}

@@ -49,8 +49,10 @@ func (t *Painter) listenKeys() {
 		if len(t.Markers) > 0 && (key == "PageUp" || key == "PageDown") {
 			return // the page handles these keys: it jumps to another marker
 		}
+
 		scale := &t.model.Scale
-		position, end := scale.Compress(t.Scene.Cursor.T), scale.Compress(picture.LatestSeen(&t.Scene))
+		position := scale.Compress(t.Scene.Cursor.T)
+		end := scale.Compress(picture.LatestSeen(&t.Scene))
 		const stepsPerStrip, stepsPerPage = 200, 10
 		step := max(consensus.Millisecond, stripEnd(end)/stepsPerStrip)
 		switch key {
@@ -69,6 +71,7 @@ func (t *Painter) listenKeys() {
 		default:
 			return
 		}
+
 		e.Call("preventDefault")
 		e.Call("stopPropagation")
 		t.Events.Seek(scale.Expand(max(0, min(position, end))))

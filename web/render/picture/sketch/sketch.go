@@ -128,12 +128,17 @@ func (d *Drawing) Finish() picture.Targets {
 // DrawNode draws a node as a disc of radius r.
 func (d *Drawing) DrawNode(n *trace.Node, p display.Point, r float64, hue int, isFilled bool) {
 	fill, filledInk := d.ColorsOfHue(hue)
-	disc, ink, status := d.Outline(fill, false), d.Text, wording.NodeRole(d.Run, d.Run.State(d.Scene.Cursor.Events), n)
+	disc := d.Outline(fill, false)
+	ink := d.Text
+	status := wording.NodeRole(d.Run, d.Run.State(d.Scene.Cursor.Events), n)
 	if !n.Up {
-		disc, ink, status = d.Outline(d.Dim, true), d.Dim, d.Run.Lang.Get("scene.down")
+		disc = d.Outline(d.Dim, true)
+		ink = d.Dim
+		status = d.Run.Lang.Get("scene.down")
 	} else if isFilled {
 		disc.Fill, ink = fill, filledInk
 	}
+
 	d.AddTarget(n.ID, display.BoxAround(p, display.Pt(2*r, 2*r)), status, func() {
 		d.Circle(disc, p, r)
 		d.Write(d.Run.Name(n.ID), p, 2*r, d.Em, display.Style{Fill: ink, Bold: true})

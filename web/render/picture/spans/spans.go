@@ -39,18 +39,23 @@ func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
 		d.DrawClients()
 		h = d.H
 	}
+
 	margin := max(3, 3*(d.Em-11))
-	d.left, d.right = margin+6.2*d.Em, max(w-margin, margin+7*d.Em)
+	d.left = margin + 6.2*d.Em
+	d.right = max(w-margin, margin+7*d.Em)
 	height := min(h, d.Em*float64(5+8*max(3, len(d.Lanes))))
-	top, footer := (h-height)/2+3*d.Em+margin/2, (h+height)/2-1.3*d.Em-margin/2
+	top := (h-height)/2 + 3*d.Em + margin/2
+	footer := (h+height)/2 - 1.3*d.Em - margin/2
 	bottom := footer - 3.6*d.Em - margin
 	if d.Lanes[0].ID.IsNode() { // a proposer's lane has no spans to make room for
-		top, bottom = top-1.5*d.Em, bottom+d.Em
+		top -= 1.5 * d.Em
+		bottom += d.Em
 	}
 	hasLeases := d.Lanes[0].ID.IsClient()
 	if hasLeases { // for the time axis
 		bottom -= 1.6 * d.Em
 	}
+
 	d.pitch = max(1, (bottom-top)/float64(max(2, len(d.Lanes)-1)))
 	d.barH = min(2.9*d.Em, .58*d.pitch)
 	for i, lane := range d.Lanes {
@@ -66,11 +71,13 @@ func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
 			d.AddTarget(lane.ID, b, lane.Detail, func() { d.Card(b, d.Outline(d.Faint, false), d.Text, lane.Name, lane.Detail) })
 		}
 	}
+
 	d.drawCluster(margin, footer)
 	d.placeTimes()
 	if hasLeases {
 		d.drawAxis(bottom + d.barH/2 + .45*d.Em)
 	}
+
 	d.Clip(d.left-1, 0, max(0, w-d.left), h)
 	for _, a := range d.Arrows {
 		d.drawArrow(a)
@@ -82,6 +89,7 @@ func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
 		d.drawPill(a)
 	}
 	d.Unclip()
+
 	p.Targets = d.Finish()
 }
 
@@ -108,6 +116,7 @@ func (d *drawing) placeTimes() {
 		times = append(times, a.Sent, a.Due)
 	}
 	slices.Sort(times)
+
 	d.x = map[consensus.Time]float64{}
 	x, end := .08, 0.
 	for i, t := range times {
@@ -123,6 +132,7 @@ func (d *drawing) placeTimes() {
 	}
 	d.x[shape.Ongoing] = max(end, d.x[now])
 	end = max(end, d.x[now]+1)
+
 	unitMin := 7.8 * d.Em
 	d.unit = display.Clamp((d.right-d.left)/end, unitMin, 1.25*unitMin)
 	for t, x := range d.x {
@@ -132,9 +142,12 @@ func (d *drawing) placeTimes() {
 
 // drawCluster draws the nodes without a lane in a row, with a wall where a partition separates two neighbors.
 func (d *drawing) drawCluster(x, y float64) {
-	start, previous, r := x, consensus.None, 1.1*d.Em
+	start := x
+	previous := consensus.None
+	r := 1.1 * d.Em
 	x += display.TextWidth(d.Cluster, d.Em, display.Sans) + d.Em
 	step := min(4*d.Em, (d.W-x)/float64(len(d.State.Nodes)))
+
 	for i := range d.State.Nodes {
 		n := &d.State.Nodes[i]
 		if _, hasLane := d.y[n.ID]; hasLane {
@@ -145,23 +158,28 @@ func (d *drawing) drawCluster(x, y float64) {
 		} else if d.State.Partitioned(previous, n.ID) {
 			d.Line(display.Style{Stroke: d.Danger, Width: 3, DashOn: 6, DashOff: 3}, x, y-1.7*r, x, y+1.1*r)
 		}
+
 		leads := d.Run.Leaders(d.State).Has(n.ID)
 		d.DrawNode(n, display.Pt(x+step/2, y), r, 0, leads)
 		if leads {
 			d.DrawCrown(display.BoxAround(display.Pt(x+step/2, y-1.5*r), display.Pt(1.1*r, .7*r)), d.Dim)
 		}
-		x, previous = x+step, n.ID
+		x += step
+		previous = n.ID
 	}
 }
 
 // drawAxis marks the times at which leases begin and end and writes arrive. Even ticks would suggest a scale.
 func (d *drawing) drawAxis(y float64) {
-	line, size := display.Style{Stroke: d.Dim, Width: 1}, .9*d.Em
+	line := display.Style{Stroke: d.Dim, Width: 1}
+	size := .9 * d.Em
 	d.Line(line, d.left, y, d.right, y)
 	d.Arrowhead(d.Dim, display.Pt(d.right, y), display.Pt(1, 0))
+
 	for _, s := range d.Spans {
 		const precision = 10 * consensus.Millisecond
-		x, text := d.x[s.From], wording.FormatDecimal(int64(s.From/precision), int64(consensus.Second/precision))+wording.ThinSpace+"s"
+		x := d.x[s.From]
+		text := wording.FormatDecimal(int64(s.From/precision), int64(consensus.Second/precision)) + wording.ThinSpace + "s"
 		b := display.BoxAround(display.Pt(x, y+.8*d.Em), display.Pt(display.TextWidth(text, size, display.Sans)+2, size))
 		deservesTick := s.Kind != shape.Asking && !s.Lane.IsNode()
 		fits := x >= d.left && b.X+b.W <= d.W
@@ -193,6 +211,7 @@ func (d *drawing) drawSpan(s *shape.Span) {
 	if !hasLane || s.Title == "" || to < d.left+4 && s.To != shape.Ongoing {
 		return
 	}
+
 	from = max(from, d.left)
 	b := display.Box{X: from, Y: y - d.barH/2, W: max(3, to-from-2), H: d.barH}
 	fill, ink := d.ColorsOfHue(s.Hue)
@@ -203,7 +222,8 @@ func (d *drawing) drawSpan(s *shape.Span) {
 		if s.IsWrong {
 			frame, ink = display.Style{Fill: d.Danger}, d.Paper
 		} else if s.Kind == shape.Record || s.IsPromise {
-			frame, ink = d.Outline(fill, s.IsRefused), d.TextOfHue(s.Hue)
+			frame = d.Outline(fill, s.IsRefused)
+			ink = d.TextOfHue(s.Hue)
 		}
 		if b.W < .8*d.unit || !d.Claim(b) {
 			d.Card(b, display.Style{Fill: fill.WithAlpha(.3)}, ink, "", "")
@@ -217,6 +237,7 @@ func (d *drawing) drawSpan(s *shape.Span) {
 		if s.To == shape.Ongoing || s.Kind == shape.Asking {
 			b.W = max(b.W, min(d.right-from, display.BoldWidthFactor*display.TextWidth(s.Title, d.Em, display.Sans)))
 		}
+
 		if !s.Lane.IsClient() {
 			d.Rect(display.Style{Fill: d.Paper}, from, y-1, b.W, 2, 0) // hides the lane's line
 		}
@@ -240,7 +261,8 @@ func (d *drawing) drawSpan(s *shape.Span) {
 
 // path returns the ends of an arrow, and the share of it that the message has traveled.
 func (d *drawing) path(a *shape.Arrow) (from, to display.Point, progress float64) {
-	from, to = display.Pt(d.x[a.Sent], d.y[a.From]), display.Pt(d.x[a.Due], d.y[a.To]-d.barH/2)
+	from = display.Pt(d.x[a.Sent], d.y[a.From])
+	to = display.Pt(d.x[a.Due], d.y[a.To]-d.barH/2)
 	if from.Y > to.Y {
 		to.Y += d.barH
 	}
@@ -256,10 +278,13 @@ func (d *drawing) drawArrow(a *shape.Arrow) {
 	if a.IsWrong {
 		color = d.Danger
 	}
-	tip, line := display.Lerp(from, to, progress), d.Outline(color, a.IsRefused)
+
+	tip := display.Lerp(from, to, progress)
+	line := d.Outline(color, a.IsRefused)
 	d.Line(d.Outline(color.WithAlpha(.25), false), tip.X, tip.Y, to.X, to.Y)
 	d.Line(line, from.X, from.Y, tip.X, tip.Y)
 	d.Circle(display.Style{Fill: color}, from, d.Em/4)
+
 	direction := to.Sub(from).Unit()
 	if a.IsLost || a.IsRefused {
 		d.Cross(d.Outline(d.Danger, false), tip.Sub(direction.Times(.55*d.Em)), d.Em/3)
@@ -272,16 +297,23 @@ func (d *drawing) drawArrow(a *shape.Arrow) {
 func (d *drawing) drawPill(a *shape.Arrow) {
 	from, to, _ := d.path(a)
 	fill, ink := d.ColorsOfHue(a.Hue)
-	frame, along, size := display.Style{Fill: fill}, .28, .9*d.Em
+	frame := display.Style{Fill: fill}
+	along := .28
+	size := .9 * d.Em
 	if a.ValueHue != 0 {
-		frame, ink, along = d.Outline(fill, a.IsRefused), d.TextOfHue(a.ValueHue), .65
+		frame = d.Outline(fill, a.IsRefused)
+		ink = d.TextOfHue(a.ValueHue)
+		along = .65
 	}
+
 	width := display.BoldWidthFactor*display.TextWidth(a.Label, size, display.Sans) + d.Em
 	b := display.BoxAround(display.Lerp(from, to, along), display.Pt(width, display.Clamp(.26*d.pitch, 1.1*d.Em, 1.7*d.Em)))
 	if a.Label == "" || b.Center().X < d.left {
 		return
 	}
-	if b.X = display.Clamp(b.X, d.left, d.right-b.W); d.pitch > 3*d.Em && d.Claim(b) {
+
+	b.X = display.Clamp(b.X, d.left, d.right-b.W)
+	if d.pitch > 3*d.Em && d.Claim(b) {
 		d.Rect(frame, b.X, b.Y, b.W, b.H, b.H/2)
 		d.Write(a.Label, b.Center(), b.W, size, display.Style{Fill: ink, Bold: true})
 	}

@@ -85,8 +85,11 @@ func (g *Gestures) moveOneOfTwo(moved *pressedPointer, from, to display.Point) {
 	if other == moved {
 		other = &g.pointers[1]
 	}
-	distanceBefore, distanceAfter := from.DistanceTo(other.position), to.DistanceTo(other.position)
-	middleBefore, middleAfter := display.Lerp(from, other.position, .5), display.Lerp(to, other.position, .5)
+
+	distanceBefore := from.DistanceTo(other.position)
+	distanceAfter := to.DistanceTo(other.position)
+	middleBefore := display.Lerp(from, other.position, .5)
+	middleAfter := display.Lerp(to, other.position, .5)
 	if g.Pinch != nil && min(distanceBefore, distanceAfter) > pinchDistanceMin {
 		g.Pinch(middleAfter, display.Clamp(distanceAfter/distanceBefore, .5, 2))
 	}

@@ -8,7 +8,10 @@ type lastScene struct {
 	forkCount int // Run.Forks at that time
 }
 
-func (l *lastScene) setScene(s view.Scene) { l.Scene, l.forkCount = s, s.Run.Forks() }
+func (l *lastScene) setScene(s view.Scene) {
+	l.Scene = s
+	l.forkCount = s.Run.Forks()
+}
 
 // IsCurrent reports whether there is a scene, and its run has not forked or been replaced since. A run changes in
 // place, so an older scene and its drawing can name events that no longer exist.

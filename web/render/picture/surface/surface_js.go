@@ -55,9 +55,11 @@ type Surface struct {
 func Attach(element js.Value, touchAction string, events Events, layers ...any) *Surface {
 	s := &Surface{element: element, Events: events, hoveredPick: view.Pick{T: picture.NoTime}}
 	s.JsSurface = js.Global().Get("parleyPainter").Call("surface", element, js.ValueOf(layers))
-	s.Root, s.jsDrawList = s.JsSurface.Get("root"), s.JsSurface.Get("draw")
+	s.Root = s.JsSurface.Get("root")
+	s.jsDrawList = s.JsSurface.Get("draw")
 	s.Root.Get("style").Set("touchAction", touchAction)
 	s.bufferBytes = s.JsSurface.Get("bytes").Length()
+
 	s.Gestures.Tap = func(p display.Point, reach float64) {
 		if s.isDrawn() {
 			s.Events.Pick(s.PickAt(p, reach))
@@ -65,6 +67,7 @@ func Attach(element js.Value, touchAction string, events Events, layers ...any) 
 	}
 	s.Gestures.Hover = s.updateHover
 	s.listenPointers()
+
 	js.Global().Get("ResizeObserver").New(callback.Func(func([]js.Value) { s.Resize() })).Call("observe", element)
 	s.Resize()
 	return s
@@ -281,7 +284,8 @@ func (s *Surface) setHovered(p view.Pick) {
 
 // Resize adapts to the size of the element. The surface calls it itself when the size changes.
 func (s *Surface) Resize() {
-	w, h := s.element.Get("clientWidth").Float(), s.element.Get("clientHeight").Float()
+	w := s.element.Get("clientWidth").Float()
+	h := s.element.Get("clientHeight").Float()
 	ratio := js.Global().Get("devicePixelRatio").Float()
 	if zoom := s.element.Get("currentCSSZoom"); zoom.Truthy() { // a scene for a lecture hall is enlarged
 		ratio *= zoom.Float()
@@ -290,6 +294,7 @@ func (s *Surface) Resize() {
 	if w == s.W && h == s.H && ratio == s.PixelRatio {
 		return
 	}
+
 	s.W, s.H, s.PixelRatio = w, h, ratio
 	s.JsSurface.Call("resize", w, h, ratio)
 	s.lastEncoded = s.lastEncoded[:0]

@@ -45,24 +45,28 @@ func (d *Timeline) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
 		a.scale = *s.TimelineScale
 	}
 	a.compressed = a.Map(a.scale.Compress)
+
 	a.gutter = 40
 	for i, name := range s.Run.Setup.ClientNames {
 		if len(name) > len("Alice") {
 			a.gutter = max(a.gutter, 2*picture.RowNameX+display.TextWidth(picture.RowLabel(s.Run, consensus.Client(i+1), w), 12, display.Sans))
 		}
 	}
+
 	if d.HideTimeAxis {
 		a.timeAxisHeight = hiddenAxisHeight
 	}
 	if d.Title != "" || len(d.Milestones) > 0 {
 		a.headerHeight = timelineHeaderHeight
 	}
+
 	laneHeightMin := 18.
 	if exists, _ := s.Run.HasService(st); exists {
 		a.serviceLaneCount = 1
 		a.gutter += 8
 		laneHeightMin = 15 // narrower lanes are accepted, so that the writes to the service stay visible
 	}
+
 	heightPerLane := (h - a.timeAxisHeight - a.headerHeight) / float64(a.laneCount())
 	if a.clientLaneCount > clientLanesMax || heightPerLane < laneHeightMin {
 		a.clientLaneCount, a.serviceLaneCount = 0, 0

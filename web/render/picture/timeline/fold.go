@@ -35,7 +35,8 @@ func (d *drawing) sendsOutside(folds []fold) (ranges [][2]uint32, count uint32) 
 	first, end := d.EventIndex.sendsBetween(d.Start, d.rightEdgeTime())
 	for _, f := range folds {
 		before := max(first, d.EventIndex.firstSentAfter(f.from))
-		ranges, count = append(ranges, [2]uint32{first, before}), count+before-first
+		ranges = append(ranges, [2]uint32{first, before})
+		count += before - first
 		first = d.EventIndex.firstSentAfter(f.to)
 	}
 	return append(ranges, [2]uint32{first, end}), count + end - first

@@ -79,6 +79,7 @@ func (d *drawing) lineOf(id uint32) (line messageLine, send, ending *trace.Event
 	if !senderHasLane || !receiverHasLane || send.T > d.rightEdgeTime() {
 		return line, nil, nil, false
 	}
+
 	drawnUntil, arrival := d.latestSeen, send.Arrival()
 	if endIndex >= 0 && d.Run.Event(endIndex).T <= d.latestSeen {
 		ending = d.Run.Event(endIndex)
@@ -90,6 +91,7 @@ func (d *drawing) lineOf(id uint32) (line messageLine, send, ending *trace.Event
 	if drawnUntil < d.Start {
 		return line, nil, nil, false
 	}
+
 	line.id = id
 	line.from = display.Pt(d.x(send.T), senderY)
 	line.to = display.Pt(d.x(arrival), receiverY)
@@ -98,6 +100,7 @@ func (d *drawing) lineOf(id uint32) (line messageLine, send, ending *trace.Event
 	} else if ending == nil && arrival < d.latestSeen { // delayed, or waiting at a busy node
 		line.to.X = d.x(drawnUntil)
 	}
+
 	if f := d.Run.Head().Flight(id); f != nil && f.Held { // it must not seem to have arrived
 		line.to.Y = senderY + math.Copysign(d.laneHeight/2, receiverY-senderY)
 	}
@@ -116,10 +119,14 @@ func (d *drawing) addMessage(id uint32) {
 		return
 	}
 	d.lines = append(d.lines, line)
-	style, isHeartbeat := d.messageLineStyle(send), d.Run.IsHeartbeat(id)
+
+	style := d.messageLineStyle(send)
+	isHeartbeat := d.Run.IsHeartbeat(id)
 	if isHeartbeat {
-		style.Stroke, style.Width = style.Stroke.WithAlpha(min(.26, 1.4/float64(d.nodeLaneCount))), 1
+		style.Stroke = style.Stroke.WithAlpha(min(.26, 1.4/float64(d.nodeLaneCount)))
+		style.Width = 1
 	}
+
 	const arrowLaneHeightMin = 24
 	switch {
 	case ending == nil:

@@ -89,6 +89,7 @@ func (d *drawing) drawNameRow() {
 	if d.HideTimeAxis {
 		return
 	}
+
 	const fontSize, gap = 11, 8
 	var taken []display.Box
 	isTaken := func(x, width float64) bool {
@@ -101,6 +102,7 @@ func (d *drawing) drawNameRow() {
 			d.Label(display.Style{Fill: color, FontSize: fontSize, Align: display.Middle}, x, d.h-5, text)
 		}
 	}
+
 	for _, events := range [...][]int{d.EventIndex.faults, d.EventIndex.exchanges} {
 		first := sort.Search(len(events), func(i int) bool { return d.Run.Event(events[i]).T >= d.Start })
 		for _, i := range events[first:min(len(events), first+drawnLinesMax)] {
@@ -113,6 +115,7 @@ func (d *drawing) drawNameRow() {
 			}
 		}
 	}
+
 	const squeezeMax = 50       // bounds the ticks that are tried when most of the window is folded
 	const tickDistanceMin = 130 // in pixels
 	step := picture.TickStep(max(d.compressed.Span, d.Span/squeezeMax), d.w-d.gutter, tickDistanceMin)
@@ -120,7 +123,8 @@ func (d *drawing) drawNameRow() {
 		if d.scale.IsQuiet(t) && d.x(t+step)-d.x(t-step) < 2*tickDistanceMin {
 			continue
 		}
-		text, x := picture.TickLabel(t, step)+"\u202fms", d.x(t)
+		text := picture.TickLabel(t, step) + "\u202fms"
+		x := d.x(t)
 		d.Line(display.Style{Stroke: d.Faint.WithAlpha(.6), Width: 1}, x, 0, x, d.h-d.timeAxisHeight+2)
 		write(x, text, d.Dim)
 	}

@@ -106,7 +106,8 @@ func (d *drawing) drawLanes() {
 
 // drawEvents draws the marks of the events in the window, unless there are too many.
 func (d *drawing) drawEvents() {
-	first, end := d.Run.CountEventsUntil(d.Start-1), d.Run.CountEventsUntil(d.rightEdgeTime())
+	first := d.Run.CountEventsUntil(d.Start - 1)
+	end := d.Run.CountEventsUntil(d.rightEdgeTime())
 	if end-first > drawnEventsMax {
 		return
 	}
@@ -223,9 +224,12 @@ func (d *drawing) drawChangeMarks(changes []nodeChange, i int, p display.Point, 
 // drawEvent draws the mark of an event, if that kind of event has one.
 func (d *drawing) drawEvent(eventNumber int, e *trace.Event) {
 	y, ok := d.y(e.Node)
+
+	// A violation is a line across all lanes, so it stays readable even where the other marks would be too dense.
 	if !ok || d.isBundled && e.Kind != trace.Violation {
 		return
 	}
+
 	p := display.Pt(d.x(e.T), y)
 	size := display.Clamp(d.laneHeight/4, 3, 6)
 	switch e.Kind {
@@ -258,6 +262,7 @@ func (d *drawing) drawEvent(eventNumber int, e *trace.Event) {
 	default:
 		return
 	}
+
 	d.eventMarks = append(d.eventMarks, eventMark{eventNumber, p})
 	if d.Scene.Selected.Event == eventNumber+1 { // Pick.Event counts from 1
 		d.Circle(display.Style{Stroke: d.Accent, Width: 2}, p, 8)

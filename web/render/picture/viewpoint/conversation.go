@@ -26,7 +26,9 @@ type turn struct {
 // conversation returns about the last count turns, in order.
 func (k *knowledge) conversation(count int) (turns []turn) {
 	const messagesMax = 128 // bounds the work per frame while a node keeps retransmitting
-	run, news, beats := k.moment.Run, k.remembered(k.mail.News), k.remembered(k.mail.Heartbeats)
+	run := k.moment.Run
+	news := k.remembered(k.mail.News)
+	beats := k.remembered(k.mail.Heartbeats)
 	addHeartbeats := func(since int) {
 		if n := len(beats) - view.CountBefore(beats, since); n > 0 {
 			turns = append(turns, turn{count: n})
@@ -35,11 +37,13 @@ func (k *knowledge) conversation(count int) (turns []turn) {
 	if len(news) == 0 {
 		addHeartbeats(0)
 	}
+
 	for _, i := range slices.Backward(news[max(0, len(news)-messagesMax):]) {
 		e := run.Event(int(i))
 		if run.IsHeartbeat(e.ID) { // with a plugin, that is known only at the end of the step
 			continue
 		}
+
 		label := labelOf(run, e)
 		if n := len(turns) - 1; n < 0 || turns[n].event.Kind != e.Kind || turns[n].event.Term != e.Term || turns[n].label.Text != label.Text {
 			if len(turns) >= count {
@@ -48,12 +52,16 @@ func (k *knowledge) conversation(count int) (turns []turn) {
 			addHeartbeats(int(i))
 			turns = append(turns, turn{label: label})
 		}
+
 		t := &turns[len(turns)-1]
-		t.event, t.index, t.count, beats = e, int(i), t.count+1, beats[:view.CountBefore(beats, int(i))]
+		t.event, t.index = e, int(i)
+		t.count++
+		beats = beats[:view.CountBefore(beats, int(i))]
 		if at, found := slices.BinarySearch(t.peers, e.Peer); !found {
 			t.peers = slices.Insert(t.peers, at, e.Peer)
 		}
 	}
+
 	slices.Reverse(turns)
 	return turns
 }
@@ -106,21 +114,34 @@ func reason(run *view.Run, i int) string {
 // drawConversation draws the latest turns that fit in a box: received messages on the left, and sent ones on the right.
 func (d *drawing) drawConversation(b display.Box, turns []turn) {
 	d.drawPanel(b)
-	size, row, lineHeight, linesMax := 12., 24., 14., 2
+
+	size := 12.
+	row := 24.
+	lineHeight := 14.
+	linesMax := 2
 	isCompact := b.H < 300 || b.H < 400 && b.W < 300 // the large format would fit only a few turns
 	if isCompact {
 		b = b.Grown(-7)
 		turns = slices.DeleteFunc(slices.Clone(turns), func(t turn) bool { return t.event == nil })
 	} else {
-		b, size, row, lineHeight, linesMax = b.Grown(-16), 14, 38, 17, 3
+		b = b.Grown(-16)
+		size = 14
+		row = 38
+		lineHeight = 17
+		linesMax = 3
 		d.write(bold(d.Text, 16, display.Start), b.X, b.Y+14, b.W, d.say("messages"))
 		b.Y, b.H = b.Y+32, b.H-56
 		d.drawSilence(b.Center().X, b.Y+b.H+20, b.W)
 	}
+
 	if len(turns) == 0 {
 		d.write(plain(d.Dim, size, display.Middle), b.Center().X, b.Center().Y+4, b.W, d.say("no-messages"))
 	}
-	reasons, first, previous := make([][]string, len(turns)), len(turns), ""
+
+	// The latest turns matter most, so the space is handed out from the end before anything is drawn from the top.
+	reasons := make([][]string, len(turns))
+	first := len(turns)
+	previous := ""
 	for free := b.H; first > 0; first-- {
 		// A compact box explains only the last step, which leaves room for the replies before it.
 		explains := !isCompact || first == len(turns)
@@ -128,20 +149,25 @@ func (d *drawing) drawConversation(b display.Box, turns []turn) {
 			if text := reason(d.Run, t.index); text != "" && text != previous {
 				lines := display.Wrap(text, b.W-8, size-1, display.Sans)
 				last := min(len(lines), linesMax) - 1
-				reasons[first-1], previous = append(lines[:last], strings.Join(lines[last:], " ")), text
+				reasons[first-1] = append(lines[:last], strings.Join(lines[last:], " "))
+				previous = text
 			}
 		}
-		if free -= row + lineHeight*float64(len(reasons[first-1])); free < 0 {
+		free -= row + lineHeight*float64(len(reasons[first-1]))
+		if free < 0 {
 			break
 		}
 	}
+
 	y := b.Y
 	for i, t := range turns[first:] {
 		middle := y + size
-		if y += row; t.event == nil {
+		y += row
+		if t.event == nil {
 			d.write(plain(d.Dim, 13, display.Middle), b.Center().X, middle+5, b.W, "·  "+d.Run.Lang.Count("viewpoint.heartbeats", t.count)+"  ·")
 			continue
 		}
+
 		address := display.Shorten(d.address(t), b.W*.45, size-1, display.Sans)
 		indent := display.TextWidth(address, size-1, display.Sans)*display.BoldWidthFactor + 6
 		text := display.ShortenCommand(t.label.Text, (b.W-indent)/display.BoldWidthFactor-1.2*size, size)
@@ -153,6 +179,7 @@ func (d *drawing) drawConversation(b display.Box, turns []turn) {
 			d.Label(bold(d.Text, size-1, display.Start), b.X, middle+4, address)
 			d.drawPill(t.event, t.label, text, display.Pt(b.X+indent+width/2, middle), size)
 		}
+
 		for _, line := range reasons[first+i] {
 			d.write(plain(d.Dim, size-1, display.End), b.X+b.W, y-row+4*size-13, b.W, line)
 			y += lineHeight
@@ -186,8 +213,10 @@ func (d *drawing) drawPill(e *trace.Event, label wording.MessageLabel, text stri
 	}
 	style := display.Style{Fill: fill}
 	if e.Flags&consensus.FlagReply != 0 {
-		style, ink = display.Style{Fill: d.panel, Stroke: fill, Width: 1.5}, d.TextOfHue(hue)
+		style = display.Style{Fill: d.panel, Stroke: fill, Width: 1.5}
+		ink = d.TextOfHue(hue)
 	}
+
 	if text == "" {
 		d.Circle(style, p, size*.4)
 		return

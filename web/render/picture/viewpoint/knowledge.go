@@ -28,7 +28,8 @@ type knowledge struct {
 }
 
 func knowledgeOf(s *view.Scene) *knowledge {
-	id, st := max(s.Stage.Viewpoint(), 1), s.Run.State(s.Cursor.Events)
+	id := max(s.Stage.Viewpoint(), 1)
+	st := s.Run.State(s.Cursor.Events)
 	k := &knowledge{moment: shape.Moment{Run: s.Run, Cursor: s.Cursor, State: st}, self: st.Node(id), mail: s.Run.Index.Mail(id)}
 	if k.self == nil { // it is added later
 		k.self = &trace.Node{ID: id}
@@ -94,6 +95,7 @@ func Headline(s *view.Scene) (situation, conclusion string) {
 	case run.HidesSlots() && n.Role == 0:
 		return k.say("undecided"), k.say("alone")
 	}
+
 	situation = k.say("role", "role", wording.NodeRole(run, k.moment.State, n))
 	switch missing := k.tally.Needed - k.tally.Replies.Len(); {
 	case missing > 0:
@@ -105,6 +107,7 @@ func Headline(s *view.Scene) (situation, conclusion string) {
 	case !k.peers.Has(n.Leader):
 		return situation, k.say("alone")
 	}
+
 	timer, hasTimer := run.ArcTimer(n)
 	if e := k.last(k.mail.HeardFrom[n.Leader]); e != nil && hasTimer && s.Cursor.T-e.T > timer.Span/2 {
 		return k.say("silent", "peer", run.Name(n.Leader), "time", roughly(s.Cursor.T-e.T)), k.say("silent.says")

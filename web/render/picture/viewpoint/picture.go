@@ -43,12 +43,14 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	}
 	d.hue = s.Run.NodeHue(s.Cursor, d.self)
 	d.latency = max(consensus.Duration(s.Run.Parameter(d.moment.State, scenario.Latency, consensus.None, consensus.None)), consensus.Millisecond)
+
 	margin := display.Clamp(w/50, gap, 20)
 	free := display.Box{X: margin, Y: gap, W: max(w-2*margin, 100), H: max(h-2*gap, 100)}
 	takeBottom := func(height float64) display.Box {
 		free.H -= height + gap
 		return display.Box{X: free.X, Y: free.Y + free.H + gap, W: free.W, H: height}
 	}
+
 	d.Layer(0)
 	turns := d.conversation(int(h / 24))
 	if width := display.Clamp(w*.3, 250, 440); w >= 620 { // half of a small laptop's screen is enough
@@ -57,20 +59,26 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	} else if h >= 380 {
 		d.drawConversation(takeBottom(min(free.H-gap-heightWithDiskMin, h/3)), turns)
 	}
+
 	if free.H >= 440 && free.W >= picture.NarrowWidth {
 		d.drawDisk(takeBottom(112), 16)
 	} else if free.H >= heightWithDiskMin {
 		d.drawDisk(takeBottom(68), 13)
 	}
+
 	d.radius = display.Clamp(min(free.H*.165, free.W*.125), 22, 104)
-	d.rim, d.fontSize = d.radius*1.1+4, math.Round(display.Clamp(d.radius/4.4, 12, 16))
+	d.rim = d.radius*1.1 + 4
+	d.fontSize = math.Round(display.Clamp(d.radius/4.4, 12, 16))
 	d.drawTally(takeBottom(min(tallyHeight, d.radius*.3+8)))
-	d.fan, d.center = free, display.Pt(free.Center().X, free.Y+free.H-d.rim-d.radius/10)
+	d.fan = free
+	d.center = display.Pt(free.Center().X, free.Y+free.H-d.rim-d.radius/10)
+
 	d.drawPeers()
 	if d.self.Up {
 		d.drawTimer()
 		d.drawData()
 	}
+
 	d.Layer(1)
 	d.drawSelf(strings.Join(d.describe(turns), "; "))
 	p.Targets = append(p.Targets[:0], picture.Target{ID: d.self.ID, Box: display.BoxAround(d.center, display.Pt(2*d.radius, 2*d.radius))})
@@ -105,17 +113,22 @@ func (d *drawing) drawSelf(description string) {
 	n, p, r := d.self, d.center, d.radius
 	role, number := d.Run.Role(n.Role), strconv.Itoa(int(n.ID))
 	color, colorInk := d.ColorsOfHue(d.hue)
-	disc, ink, dim := display.Style{Fill: d.panel, Stroke: color, Width: 2.5}, d.Text, d.Dim
+	disc := display.Style{Fill: d.panel, Stroke: color, Width: 2.5}
+	ink, dim := d.Text, d.Dim
 	shown := d.Run.ShownTerm(d.Scene.Cursor, n)
 	term, _ := wording.TermLabel(d.Run, shown)
 	switch {
 	case !n.Up:
-		disc, ink, role.Name, term = display.Style{Fill: d.Paper, Stroke: d.Dim, Width: 2, DashOn: 6, DashOff: 6}, d.Dim, "down", ""
+		disc = display.Style{Fill: d.Paper, Stroke: d.Dim, Width: 2, DashOn: 6, DashOff: 6}
+		ink = d.Dim
+		role.Name = "down"
+		term = ""
 	case role.CollectsVotes:
 		disc.Fill, dim = color.WithAlpha(.16), d.Text
 	case role.IsLeader:
 		disc.Fill, ink, dim = color, colorInk, colorInk
 	}
+
 	d.Group("data-testid", "node-"+number, "data-node", number, "data-role", role.Name, "role", "button", "tabindex", "0",
 		"aria-label", description, "style", "cursor:pointer")
 	d.Circle(disc, p, r)
@@ -123,6 +136,7 @@ func (d *drawing) drawSelf(description string) {
 		d.DrawCrown(display.BoxAround(display.Pt(p.X, p.Y-r*.64), display.Pt(r*.36, r*.22)), ink)
 	}
 	d.Ungroup()
+
 	d.Group("aria-hidden", "true", "style", "pointer-events:none")
 	d.write(bold(ink, r*.54, display.Middle), p.X, p.Y+r*.04, 1.7*r, d.Run.Name(n.ID))
 	d.write(plain(dim, d.fontSize, display.Middle), p.X, p.Y+r*.12+d.fontSize*.9, 1.8*r, d.role())
@@ -144,23 +158,28 @@ func (d *drawing) drawPeers() {
 	}
 	top := max(d.fan.Y+2.4*d.fontSize+tierHeight+r, d.center.Y-4.4*d.radius)
 	drop := display.Clamp(d.center.Y-top-r-3*d.fontSize, 0, max(0, d.center.Y-top)*.6)
+
 	for i, id := range peers {
 		column := float64(i) - (count-1)/2
 		p := display.Pt(d.center.X+column*width, top+drop*math.Pow(2*column/count, 2))
-		heard, direction := d.last(d.mail.HeardFrom[id]), p.Sub(d.center).Unit()
+		heard := d.last(d.mail.HeardFrom[id])
+		direction := p.Sub(d.center).Unit()
 		link := display.Style{Stroke: d.Dim.WithAlpha(.35), Width: 1.5, DashOn: 2, DashOff: 6, RoundEnds: true}
-		disc, ink := display.Style{Fill: d.panel, Stroke: d.Dim.WithAlpha(.55), Width: 2}, d.Dim
+		disc := display.Style{Fill: d.panel, Stroke: d.Dim.WithAlpha(.55), Width: 2}
+		ink := d.Dim
 		status := []string{d.say("unheard"), "?"}
 		if heard != nil { // the link fades as the news gets old
 			age := d.Scene.Cursor.T - heard.T
 			color, _ := d.TermColors(heard.Term)
 			freshness := max(0, 1-float64(age/d.latency)/16)
-			link, ink = display.Style{Stroke: color.WithAlpha(.15 + .45*freshness), Width: float32(1.5 + 1.5*freshness)}, d.Text
+			link = display.Style{Stroke: color.WithAlpha(.15 + .45*freshness), Width: float32(1.5 + 1.5*freshness)}
+			ink = d.Text
 			status = []string{d.say("ago", "time", roughly(age)), roughly(age)}
 			if width >= 11*d.fontSize {
 				status[0] = d.say("heard", "time", roughly(age))
 			}
 		}
+
 		belief, hue := []string{""}, d.hue
 		if d.tally.Replies.Has(id) {
 			belief, hue = []string{d.say("agrees"), ""}, d.tally.Hue
@@ -172,7 +191,9 @@ func (d *drawing) drawPeers() {
 			disc.Stroke, _ = d.ColorsOfHue(hue)
 			disc.Width = 3
 		}
-		near, far := d.center.Add(direction.Times(d.rim+d.radius/10)), p.Sub(direction.Times(r+3))
+
+		near := d.center.Add(direction.Times(d.rim + d.radius/10))
+		far := p.Sub(direction.Times(r + 3))
 		d.Line(link, near.X, near.Y, far.X, far.Y)
 		d.Circle(disc, p, r)
 		d.write(bold(ink, max(r*.6, 11), display.Middle), p.X, p.Y+max(r*.21, 4), 1.8*r, d.Run.Name(id))
@@ -181,6 +202,7 @@ func (d *drawing) drawPeers() {
 		}
 		d.write(plain(d.Dim, d.fontSize-1, display.Middle), p.X, p.Y-r-tierHeight-d.fontSize*.55, width-2, status...)
 		d.write(bold(d.TextOfHue(hue), d.fontSize-1, display.Middle), p.X, p.Y-r-tierHeight-d.fontSize*1.7, width, belief...)
+
 		if d.drawMessage(heard, display.Lerp(far, near, .25), display.Lerp(far, near, .7), width) {
 			aside := direction.TurnRight().Times(10) // the reply passes it as a dot
 			d.drawMessage(d.last(d.mail.SentTo[id]), near.Add(aside), far.Add(aside), 0)
@@ -197,11 +219,14 @@ func (d *drawing) drawMessage(e *trace.Event, from, to display.Point, width floa
 	if e == nil || d.Scene.Cursor.T-e.T >= 2*d.latency {
 		return false
 	}
-	progress, label, size := float64(d.Scene.Cursor.T-e.T)/float64(2*d.latency), labelOf(d.Run, e), max(d.fontSize-2, 12)
+	progress := float64(d.Scene.Cursor.T-e.T) / float64(2*d.latency)
+	label := labelOf(d.Run, e)
+	size := max(d.fontSize-2, 12)
 	text := label.Brief
 	if d.Run.IsHeartbeat(e.ID) || pillWidth(text, size) > width*.55 || from.DistanceTo(to) < 20 {
 		text = ""
 	}
+
 	d.Alpha(3 * (1 - progress))
 	d.drawPill(e, label, text, display.Lerp(from, to, progress), size)
 	d.Alpha(1)
@@ -226,13 +251,16 @@ func (d *drawing) drawTimer() {
 	if !timer.IsSet() {
 		return
 	}
+
 	d.Circle(style, d.center, d.rim)
 	style.Stroke, _ = d.ColorsOfHue(d.hue)
 	if left := float64(timer.FractionLeft(d.Scene.Cursor.T)) / trace.Whole; left > 0 {
 		d.Arc(style, d.center, d.rim, -math.Pi/2, 2*math.Pi*min(left, .999)-math.Pi/2)
 	}
+
 	x := d.center.X + d.rim + d.radius*.3
-	name, width := wording.TimerName(d.Run, consensus.TimerID(slices.Index(d.self.Timers[:], timer))), d.fan.X+d.fan.W-x
+	name := wording.TimerName(d.Run, consensus.TimerID(slices.Index(d.self.Timers[:], timer)))
+	width := d.fan.X + d.fan.W - x
 	d.write(plain(d.Dim, d.fontSize, display.Start), x, d.center.Y-2, width, wording.Capitalize(name))
 	d.write(bold(d.TextOfHue(d.hue), d.fontSize*1.45, display.Start), x, d.center.Y+d.fontSize*1.6, width,
 		d.say("left", "time", roughly(timer.Left(d.Scene.Cursor.T))))
@@ -244,29 +272,38 @@ func (d *drawing) drawData() {
 	if !data.IsKnown {
 		return
 	}
-	style, width := bold(d.Text, d.fontSize*1.15, display.Middle), 6.5*d.fontSize
-	title, placeholder := d.say("data"), d.Run.Lang.Get("entry.hole")
+	style := bold(d.Text, d.fontSize*1.15, display.Middle)
+	width := 6.5 * d.fontSize
+	title := d.say("data")
+	placeholder := d.Run.Lang.Get("entry.hole")
 	if d.Run.HidesSlots() {
-		title, placeholder, data.Lines = d.say("chosen"), d.say("unknown"), nil
+		title = d.say("chosen")
+		placeholder = d.say("unknown")
+		data.Lines = nil
 		if d.self.Commit > 0 {
 			data.Lines = []view.DataLine{{Value: wording.EntryLabel(d.Run, d.self.At(1))}}
 		}
 	}
+
 	var lines []string
 	for _, line := range data.Lines {
 		text := strings.Trim(line.Name+" = "+line.Value, " =")
-		lines, width = append(lines, text), max(width, pillWidth(text, d.fontSize*1.15))
+		lines = append(lines, text)
+		width = max(width, pillWidth(text, d.fontSize*1.15))
 	}
 	if lines == nil {
-		lines, style = []string{placeholder}, plain(d.Dim, d.fontSize, display.Middle)
+		lines = []string{placeholder}
+		style = plain(d.Dim, d.fontSize, display.Middle)
 	}
+
 	right := d.center.X - d.rim - d.radius*.3
 	width = max(0, min(width, right-d.fan.X))
-	b := display.Box{X: right - width, Y: d.center.Y - d.fontSize/2, W: width, H: d.fontSize * (1.1 + 1.4*float64(len(lines)))}
+	const linePitch = 1.4 // in font sizes
+	b := display.Box{X: right - width, Y: d.center.Y - d.fontSize/2, W: width, H: d.fontSize * (1.1 + linePitch*float64(len(lines)))}
 	d.write(plain(d.Dim, d.fontSize, display.Middle), b.Center().X, b.Y-7, b.W, title)
 	d.drawPanel(b)
 	for i, line := range lines {
-		d.write(style, b.Center().X, b.Y+d.fontSize*(1.63+1.4*float64(i)), b.W-10, line)
+		d.write(style, b.Center().X, b.Y+d.fontSize*(1.63+linePitch*float64(i)), b.W-10, line)
 	}
 }
 
@@ -276,15 +313,19 @@ func (d *drawing) drawTally(b display.Box) {
 	if t.Needed == 0 || t.Voters == 0 {
 		return
 	}
+
 	fill, ink := d.ColorsOfHue(t.Hue)
 	if t.IsVoid {
 		fill, ink = fill.WithAlpha(.14), d.Dim
 	}
-	step, replies := min(b.H*1.45, b.W*.45/float64(t.Voters)), t.Replies.Members()
+
+	step := min(b.H*1.45, b.W*.45/float64(t.Voters))
+	replies := t.Replies.Members()
 	boxes := step*float64(t.Voters) + 16
 	width := min(display.TextWidth(t.Text, d.fontSize, display.Sans), b.W-boxes-8)
 	x := b.Center().X - (boxes+width)/2
 	d.write(bold(d.TextOfHue(t.Hue), d.fontSize, display.Start), x+boxes, b.Center().Y+d.fontSize*.35, width+1, t.Text)
+
 	for i := range t.Voters {
 		if i < len(replies) {
 			d.Rect(display.Style{Fill: fill}, x, b.Y+1, step*.9, b.H-2, 5)
@@ -292,7 +333,8 @@ func (d *drawing) drawTally(b display.Box) {
 		} else {
 			d.Rect(display.Style{Fill: d.panel, Stroke: d.Dim.WithAlpha(.45), Width: 1.25}, x, b.Y+1, step*.9, b.H-2, 5)
 		}
-		if x += step; i+1 == t.Needed {
+		x += step
+		if i+1 == t.Needed {
 			d.Line(display.Style{Stroke: d.Text, Width: 2}, x+2, b.Y-2, x+2, b.Y+b.H+2)
 			x += 8
 		}
@@ -302,8 +344,11 @@ func (d *drawing) drawTally(b display.Box) {
 // drawDisk draws what survives a crash. An entry is dashed until the node knows that it is decided.
 func (d *drawing) drawDisk(b display.Box, size float64) {
 	d.drawPanel(b)
-	x, width, title := b.X+size, b.W-2*size, d.diskTitle()
-	indent, baseline := display.TextWidth(title, size, display.Sans)*display.BoldWidthFactor+8, b.Y+b.H*.26
+	x := b.X + size
+	width := b.W - 2*size
+	title := d.diskTitle()
+	indent := display.TextWidth(title, size, display.Sans)*display.BoldWidthFactor + 8
+	baseline := b.Y + b.H*.26
 	d.Label(bold(d.Text, size, display.Start), x, baseline, title)
 	if !d.Scene.Simplified {
 		stored := d.promises()
@@ -312,30 +357,38 @@ func (d *drawing) drawDisk(b display.Box, size float64) {
 		}
 		d.write(plain(d.Dim, size-1, display.Start), x+indent, baseline, width-indent, strings.Join(stored, " · "))
 	}
+
 	note, noteWidth := d.Run.Lang.Get("entry.open"), 0.
 	if width >= picture.NarrowWidth {
 		noteWidth = display.TextWidth(note, size-2, display.Sans) + 8
 	}
-	step, y, height := 5.2*size, b.Y+b.H*.54, b.H*.34
+	step := 5.2 * size
+	y := b.Y + b.H*.54
+	height := b.H * .34
 	cells := d.lastCells(int((width - noteWidth) / step))
 	if len(cells) == 0 {
 		d.write(plain(d.Dim, size-1, display.Start), x, y+height/2, width, d.say("no-entries"))
 		return
 	}
+
+	// Long texts widen all cells, so fewer may fit than lastCells was asked for. The oldest ones are then left out.
 	for _, c := range cells {
 		step = max(step, min(pillWidth(c.Text, size-1)+6, 12*size), min(display.TextWidth(c.heading, size-3, display.Sans)+6, 12*size))
 	}
+
 	for _, c := range cells[max(0, len(cells)-int((width-noteWidth)/step)):] {
 		fill, ink := d.EntryColors(c.Cell.Cell)
 		style, middle := display.Style{Fill: fill}, x+step/2-3
 		if !c.IsDecided || !c.HasEntry {
-			style, ink = display.Style{Stroke: fill, Width: 1.5, DashOn: 4, DashOff: 3}, d.TextOfHue(d.Run.EntryHue(c.Cell.Cell))
+			style = display.Style{Stroke: fill, Width: 1.5, DashOn: 4, DashOff: 3}
+			ink = d.TextOfHue(d.Run.EntryHue(c.Cell.Cell))
 		}
 		d.write(plain(d.Dim, size-3, display.Middle), middle, y-size*.3, step, c.heading)
 		d.Rect(style, x, y, step-6, height, 6)
 		d.write(bold(ink, size-1, display.Middle), middle, y+height/2+size*.32, step-14, c.Text)
 		x += step
 	}
+
 	if last := cells[len(cells)-1]; last.HasEntry && !last.IsDecided {
 		d.write(plain(d.Dim, size-2, display.Start), x+6, y+height/2+size*.3, b.X+b.W-x-size, note, "")
 	}

@@ -16,10 +16,12 @@ func Answer(p *problem.Problem, s *problem.Solution) string {
 	var nodes, values, titles []string
 	for i, o := range p.Options() {
 		if s.Right.Has(i) {
-			nodes, values = append(nodes, o.Node.String()), append(values, o.Value)
+			nodes = append(nodes, o.Node.String())
+			values = append(values, o.Value)
 			titles = append(titles, texts.Sentence(s.Findings[i].Title))
 		}
 	}
+
 	switch last := len(values) - 1; {
 	case p.Kind == problem.Append:
 		return describeLog(logAfter(p, s))

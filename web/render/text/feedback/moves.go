@@ -81,13 +81,16 @@ func readMoves(p *problem.Problem, order []uint32) (moves []Move) {
 	upTo := func(step int, caption string) Move {
 		return Move{Caption: caption, Finding: problem.Finding{Order: order[:step+1], Marks: []problem.Mark{{Row: order[step]}}}}
 	}
-	read, value := slices.Index(order, uint32(p.Asked)), problem.InitialValue
+
+	read := slices.Index(order, uint32(p.Asked))
+	value := problem.InitialValue
 	for step, i := range order[:read] {
 		if op := p.Ops[i]; op.IsWrite {
 			value = op.Value
 			moves = []Move{upTo(step, texts.Get("feedback.writes", "client", op.Client.String(), "value", value))}
 		}
 	}
+
 	moves = append(moves, upTo(read, texts.Get("feedback.reads", "value", value)))
 	return append(moves, Move{Caption: texts.Get("feedback.fits"), Finding: problem.Finding{Order: order}})
 }
@@ -112,7 +115,8 @@ func (r replay) wins() (wins []win) {
 	for i := range r.end {
 		e, st := r.Event(i), r.State(i+1)
 		if n := st.Node(e.Node); n != nil && n.Term > last && n.Tally.Len() > len(st.Nodes)/2 && r.Role(n.Role).CollectsVotes {
-			wins, last = append(wins, win{n.ID, n.Term, n.Tally, i + 1, r.CountEventsUntil(e.T)}), n.Term
+			wins = append(wins, win{n.ID, n.Term, n.Tally, i + 1, r.CountEventsUntil(e.T)})
+			last = n.Term
 		}
 	}
 	return wins

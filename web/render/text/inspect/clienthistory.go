@@ -184,12 +184,14 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 	if count == 0 {
 		return nil
 	}
+
 	var picked []*view.RequestRecord
 	pick := func(r *view.RequestRecord) {
 		if r != nil && r.Client == client && len(picked) < limit && !slices.Contains(picked, r) {
 			picked = append(picked, r)
 		}
 	}
+
 	pick(&run.Index.Requests[requests[count-1]])
 	if anomalies := run.Anomalies(at); len(anomalies) > 0 {
 		a := anomalies[len(anomalies)-1]
@@ -205,7 +207,9 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 	for i := count - 2; i >= 0 && len(picked) < limit; i-- {
 		pick(&run.Index.Requests[requests[i]])
 	}
+
 	slices.SortFunc(picked, func(a, b *view.RequestRecord) int { return int(a.InvokeEvent) - int(b.InvokeEvent) })
+
 	// Unless the stage shows it anyway, a missing write is marked only after an anomaly. Lessons ask what the next read returns.
 	marksMissing := shape.Of(run).Traits().StageShowsLogs || len(run.Anomalies(at)) > 0
 	for _, r := range picked {
@@ -213,10 +217,13 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 		if fate := run.Fate(at.Events, client, r.Seq); view.IsAbsent(fate) && (fate != trace.FateMissing || marksMissing) {
 			x.Problem = run.Lang.Get("label." + fate.String())
 		} else if x.Responder == consensus.None && lacksReplicas(run, at, r) {
-			x.Problem, x.IsAllowed = run.Lang.Get("label.rejected"), true
+			x.Problem = run.Lang.Get("label.rejected")
+			x.IsAllowed = true
 		}
 		exchanges = append(exchanges, splitAtFailure(run, at, r, x)...)
 	}
+
+	// A request with a failed attempt may have become two exchanges, so the limit is applied again.
 	return exchanges[max(0, len(exchanges)-limit):]
 }
 
@@ -257,16 +264,22 @@ func lacksReplicas(run *view.Run, at view.Cursor, r *view.RequestRecord) bool {
 
 func describeExchange(run *view.Run, at view.Cursor, op Operation) (x Exchange) {
 	x.Brief = wording.CommandText(run, run.Machine.Short(op.Command))
-	if x.Request, x.IsWaiting = wording.RequestText(run, op.Client, op.Command), op.State == OpWaiting; x.IsWaiting {
+	x.Request = wording.RequestText(run, op.Client, op.Command)
+	x.IsWaiting = op.State == OpWaiting
+	if x.IsWaiting {
 		return x
 	}
+
 	x.Response = op.Outcome
 	if e := run.Event(op.LastEvent); e.Kind == trace.Response {
 		x.Responder = e.Peer
 	}
-	if x.IsAllowed = isStaleRead(run, op.LastEvent); x.IsAllowed {
+
+	x.IsAllowed = isStaleRead(run, op.LastEvent)
+	if x.IsAllowed {
 		x.Problem = run.Lang.Get("label.stale-allowed")
 	}
+
 	for _, a := range run.WrongResponses(at) {
 		switch isOwn := int(a.ResponseEvent) == op.LastEvent; {
 		case isOwn && a.Kind&(spec.StaleRead|spec.SessionOrder) != 0 && run.Machine.IsRead(op.Command):

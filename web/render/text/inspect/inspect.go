@@ -43,6 +43,7 @@ func Pick(run *view.Run, at view.Cursor, pick view.Pick, detail *frame.Detail) I
 	if detail != nil && !isDetailAbout(detail, pick, at) {
 		detail = nil
 	}
+
 	switch inspection.Kind {
 	case view.PickNode:
 		inspectNode(run, &inspection, at, pick.Node, detail)
@@ -57,8 +58,10 @@ func Pick(run *view.Run, at view.Cursor, pick view.Pick, detail *frame.Detail) I
 	case view.PickStep:
 		inspectEvent(run, &inspection, pick.Step-1)
 	default:
-		inspection.Title, inspection.Description = run.Lang.Get("inspect.nothing"), run.Lang.Get("inspect.nothing.says")
+		inspection.Title = run.Lang.Get("inspect.nothing")
+		inspection.Description = run.Lang.Get("inspect.nothing.says")
 	}
+
 	inspection.Groups = slices.DeleteFunc(inspection.Groups, func(g RowGroup) bool { return len(g.Rows) == 0 })
 	return inspection
 }
@@ -83,14 +86,19 @@ func groupTitle(run *view.Run, name string) string {
 func groupFields(run *view.Run, detail *frame.Detail, defaultTitle string) []RowGroup {
 	var groups []RowGroup
 	for _, f := range detail.Fields {
-		title, name, value := defaultTitle, run.Lang.Sentence(f.Name), run.Lang.Sentence(f.Value)
+		title := defaultTitle
+		name := run.Lang.Sentence(f.Name)
+		value := run.Lang.Sentence(f.Value)
 		if g := machineGroup(run, f.Group); g != nil && detail.MessageID == 0 {
-			title, name, value = machineTitle(run, g), f.Name, run.TranslateMachineValue(f.Value)
+			title = machineTitle(run, g)
+			name = f.Name
+			value = run.TranslateMachineValue(f.Value)
 		} else if f.Name == "result" {
 			value = run.TranslateResponse(f.Value)
 		} else if f.Group != "" {
 			title = run.Lang.Say(f.Group)
 		}
+
 		k := slices.IndexFunc(groups, func(g RowGroup) bool { return g.Title == title })
 		if k < 0 {
 			k = len(groups)
@@ -216,15 +224,18 @@ func inspectEntry(run *view.Run, inspection *Inspection, at view.Cursor, id cons
 		inspection.Title = run.Lang.Get("inspect.entry-gone", titleArgs...)
 		return
 	}
+
 	entry := n.At(logIndex)
 	inspection.Title = run.Lang.Get("inspect.entry", titleArgs...)
 	inspection.Description = describeEntry(run, n, logIndex)
+
 	g := RowGroup{Title: run.Lang.Get("group.entry")}
 	g.add(run.IndexWord(), strconv.FormatInt(run.OriginalIndex(logIndex), 10))
 	if run.Presenter.HasTerm(entry) {
 		g.add(run.TermWord(), run.TermText(entry.Term))
 	}
 	g.add(run.Lang.Get("field.command"), wording.CellText(run, entry))
+
 	var withSameEntry, withOtherEntry consensus.NodeSet
 	byNode := RowGroup{Title: run.Lang.Get("group.each")}
 	for k := range st.Nodes {
@@ -241,6 +252,7 @@ func inspectEntry(run *view.Run, inspection *Inspection, at view.Cursor, id cons
 			byNode.add(run.Name(st.Nodes[k].ID), describeEntry(run, &st.Nodes[k], logIndex))
 		}
 	}
+
 	g.add(run.Lang.Get("field.same"), run.Names(withSameEntry))
 	if withOtherEntry.Len() > 0 {
 		g.add(run.Lang.Get("field.other"), run.Names(withOtherEntry))
@@ -251,9 +263,11 @@ func inspectEntry(run *view.Run, inspection *Inspection, at view.Cursor, id cons
 // inspectEvent fills in the sentence of event i.
 func inspectEvent(run *view.Run, inspection *Inspection, i int) {
 	if i >= run.Len() {
-		inspection.Kind, inspection.Title = view.PickNothing, run.Lang.Get("inspect.gone")
+		inspection.Kind = view.PickNothing
+		inspection.Title = run.Lang.Get("inspect.gone")
 		return
 	}
+
 	e := run.Event(i)
 	inspection.Title = run.Lang.Get("inspect.event", "time", wording.FormatTime(e.T))
 	inspection.Description = narrate.Sentence(run, i)

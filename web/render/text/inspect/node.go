@@ -73,9 +73,11 @@ func inspectNode(run *view.Run, inspection *Inspection, at view.Cursor, id conse
 		inspectClient(run, inspection, st, at, id)
 		return
 	}
+
 	node := st.Node(id)
 	if node == nil {
-		inspection.Kind, inspection.Title = view.PickNothing, run.Lang.Get("inspect.gone")
+		inspection.Kind = view.PickNothing
+		inspection.Title = run.Lang.Get("inspect.gone")
 		return
 	}
 	if run.State(at.Events).Removed.Has(node.ID) {
@@ -83,6 +85,7 @@ func inspectNode(run *view.Run, inspection *Inspection, at view.Cursor, id conse
 		inspection.Description = run.Lang.Get("event.removed", "node", run.Name(node.ID))
 		return
 	}
+
 	fillNodeHeading(run, inspection, at, node)
 	if hasNoState := run.LacksRoles() && node.Term == 0 && node.LastIndex() == 0; hasNoState && node.Up {
 		inspection.Description = run.Lang.Get("status.no-notes")
@@ -121,7 +124,9 @@ func nodeGroups(run *view.Run, at view.Cursor, node *trace.Node, detail *frame.D
 	if detail != nil && node.Up {
 		groups = mergeGroups(groups, groupFields(run, detail, groupTitle(run, "volatile")))
 	}
-	stored, moment := RowGroup{Title: wording.LogsTitle(run)}, shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
+
+	stored := RowGroup{Title: wording.LogsTitle(run)}
+	moment := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
 	for _, f := range shape.Of(run).Fields(moment, node) {
 		stored.add(f.Name, f.Value)
 	}
@@ -311,11 +316,14 @@ func describeEntry(run *view.Run, n *trace.Node, i consensus.Index) string {
 func inspectClient(run *view.Run, inspection *Inspection, st *trace.State, at view.Cursor, id consensus.NodeID) {
 	client := st.Client(id)
 	if client == nil {
-		inspection.Kind, inspection.Title = view.PickNothing, run.Lang.Get("inspect.gone")
+		inspection.Kind = view.PickNothing
+		inspection.Title = run.Lang.Get("inspect.gone")
 		return
 	}
+
 	inspection.Title = run.Lang.Get("inspect.client", "client", run.Name(id))
 	inspection.Description = run.Lang.Get("inspect.client.says")
+
 	g := RowGroup{Title: run.Lang.Get("group.request")}
 	if client.Seq > 0 {
 		g.add(run.Lang.Get("field.number"), strconv.Itoa(int(client.Seq)))
@@ -337,11 +345,14 @@ func inspectClient(run *view.Run, inspection *Inspection, st *trace.State, at vi
 func inspectService(run *view.Run, inspection *Inspection, st *trace.State) {
 	exists, fenced := run.HasService(st)
 	if !exists {
-		inspection.Kind, inspection.Title = view.PickNothing, run.Lang.Get("inspect.gone")
+		inspection.Kind = view.PickNothing
+		inspection.Title = run.Lang.Get("inspect.gone")
 		return
 	}
+
 	inspection.Title = run.Lang.Get("inspect.service", "service", run.ServiceName())
 	inspection.Description = run.Lang.Say(run.Machine.Service.Description)
+
 	contents := RowGroup{Title: run.Lang.Get("group.service")}
 	for _, stored := range st.ServedWrites {
 		write := consensus.ParseServiceWrite(run.Text(stored.TextID))
@@ -355,6 +366,7 @@ func inspectService(run *view.Run, inspection *Inspection, st *trace.State) {
 	if len(contents.Rows) == 0 {
 		contents.add(run.Lang.Get("store.nothing"), "")
 	}
+
 	tokens := RowGroup{Title: run.Lang.Get("group.tokens")}
 	if fenced {
 		tokens.add(run.Lang.Get("field.fencing"), run.Lang.Get("word.on"))

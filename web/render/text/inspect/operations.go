@@ -65,23 +65,30 @@ func describeRequest(run *view.Run, request view.RequestRecord, at view.Cursor) 
 		Client: request.Client, Command: run.Text(e.TextID()), State: OpWaiting, Outcome: run.Lang.Get("op.waiting"),
 		InvokedAt: e.T, Duration: at.T - e.T, InvokeEvent: int(request.InvokeEvent), LastEvent: int(request.InvokeEvent),
 	}
+
 	if request.EndsBefore(at.Events) {
 		row.LastEvent = int(request.EndEvent) - 1
 		end := run.Event(row.LastEvent)
 		row.Duration = end.T - e.T
 		switch {
 		case end.Kind == trace.Response:
-			row.State, row.Outcome = OpDone, run.TranslateResponse(run.Text(end.TextID()))
+			row.State = OpDone
+			row.Outcome = run.TranslateResponse(run.Text(end.TextID()))
 		case !end.IsRefusal():
-			row.State, row.Outcome = OpUnknown, run.Lang.Get("op.unknown")
+			row.State = OpUnknown
+			row.Outcome = run.Lang.Get("op.unknown")
 		case end.Status() == consensus.StatusUnsupported:
-			row.State, row.Outcome = OpRefused, run.Lang.Get("op."+wording.UnsupportedKey(run, row.Command))
+			row.State = OpRefused
+			row.Outcome = run.Lang.Get("op." + wording.UnsupportedKey(run, row.Command))
 		case end.Status() == consensus.StatusUnavailable:
-			row.State, row.Outcome = OpRefused, run.Protocol.StatusText(end.Status())
+			row.State = OpRefused
+			row.Outcome = run.Protocol.StatusText(end.Status())
 		default:
-			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused")
+			row.State = OpRefused
+			row.Outcome = run.Lang.Get("op.refused")
 		}
 	}
+
 	row.DurationText = wording.FormatDuration(wording.TruncateToMicros(row.Duration))
 	return row
 }

@@ -33,14 +33,17 @@ func FindOverrides(run *view.Run, st *trace.State, ignoreParameters bool) Overri
 // for a node applies to all its links, in both directions.
 func addParameterOverrides(run *view.Run, overrides *Overrides, st *trace.State) {
 	for _, change := range st.Parameters {
-		parameter, link := scenario.Parameter(change.Setting), view.NetworkLink{change.From, change.To}
+		parameter := scenario.Parameter(change.Setting)
+		link := view.NetworkLink{change.From, change.To}
 		if change.From == consensus.None || parameter.Info() == nil {
 			continue
 		}
+
 		differs := change.Value != run.Parameter(st, parameter, consensus.None, consensus.None)
 		if differs {
 			overrides.AddLabel(link, run.Lang.Get("uneven."+parameter.String(), "value", wording.FormatParameter(run.Lang, parameter, change.Value)))
 		}
+
 		if change.To != consensus.None {
 			overrides.setDiffers(link, parameter, differs)
 		} else if parameter.Info().Scope == scenario.PerLink {

@@ -71,11 +71,16 @@ func At(run *view.Run, at view.Cursor) Metrics {
 	if run.Head() == nil {
 		return metrics
 	}
+
 	metrics.LeaderWord = run.Protocol.LeaderWord
 	at.Events = max(0, min(at.Events, run.Len()))
 	fillTolerance(run, &metrics, at.Events)
+
 	counts := run.TrafficBefore(at.Events)
-	metrics.MessagesSent, metrics.MessagesLost, metrics.BytesSent = int(counts.Sent), int(counts.Lost), int(counts.Bytes)
+	metrics.MessagesSent = int(counts.Sent)
+	metrics.MessagesLost = int(counts.Lost)
+	metrics.BytesSent = int(counts.Bytes)
+
 	fillDecisions(run, &metrics, at.Events)
 	fillLeadership(run, &metrics, at)
 	fillRequests(run, &metrics, at)
@@ -138,7 +143,8 @@ func fillRequests(run *view.Run, metrics *Metrics, at view.Cursor) {
 
 // recentMedians returns the median hops and the median latency of the last commands that were decided.
 func recentMedians(decisions []view.Decision) (medianHops int, medianLatency consensus.Duration) {
-	hops, latencies := make([]uint8, 0, recentDecisionsMax), make([]consensus.Duration, 0, recentDecisionsMax)
+	hops := make([]uint8, 0, recentDecisionsMax)
+	latencies := make([]consensus.Duration, 0, recentDecisionsMax)
 	const lookback = 2 * recentDecisionsMax // some decisions are not commands of clients
 	for _, d := range slices.Backward(decisions[max(0, len(decisions)-lookback):]) {
 		if d.Hops > 0 && len(hops) < recentDecisionsMax {
@@ -148,12 +154,14 @@ func recentMedians(decisions []view.Decision) (medianHops int, medianLatency con
 			latencies = append(latencies, d.Latency)
 		}
 	}
+
 	if len(hops) == 0 {
 		hops = append(hops, 0)
 	}
 	if len(latencies) == 0 {
 		latencies = append(latencies, -1)
 	}
+
 	slices.Sort(hops)
 	slices.Sort(latencies)
 	return int(hops[len(hops)/2]), latencies[(len(latencies)-1)/2]

@@ -14,7 +14,9 @@ const announcedSentencesMax = 4
 // Announcement returns the text for a screen reader when the cursor moves from one position to another.
 // When the cursor moves back, the text begins with the new time.
 func Announcement(run *view.Run, from, to int) string {
-	from, to = max(0, min(from, run.Len())), max(0, min(to, run.Len()))
+	from = max(0, min(from, run.Len()))
+	to = max(0, min(to, run.Len()))
+
 	if to == 0 {
 		return run.Lang.Get("spoken.beginning")
 	}
@@ -40,11 +42,12 @@ func lastStepStart(run *view.Run, position int) int {
 // announcedText joins the last sentences of the synopsis between two positions. If the synopsis has none there, it
 // returns the sentence of the last event.
 func announcedText(run *view.Run, from, to int) string {
-	begin, end := run.Index.SynopsisCountBefore(from), run.Index.SynopsisCountBefore(to)
-	begin = max(begin, end-announcedSentencesMax)
+	end := run.Index.SynopsisCountBefore(to)
+	begin := max(run.Index.SynopsisCountBefore(from), end-announcedSentencesMax)
 	if begin >= end {
 		return Sentence(run, to-1)
 	}
+
 	text := ""
 	for _, line := range run.Index.Synopsis[begin:end] {
 		text = run.Lang.Join(text, Sentence(run, int(line.Event)))

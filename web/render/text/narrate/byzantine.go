@@ -94,9 +94,12 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	if !view.IsNetworkIntact(st) && run.Cluster().Electable(st).Len() == 0 {
 		return run.Lang.Get("status.no-group", args...)
 	}
+
 	byzantineNodes := view.ByzantineNodes(st)
 	isTolerated := byzantineNodes.Len() > 0 && st.RulesOff == 0 // unless they are too many, which is checked first
-	switch proven, tolerated := run.ProvenByzantineNodes(at), spec.ByzantineMax(len(st.Nodes)); {
+	proven := run.ProvenByzantineNodes(at)
+	tolerated := spec.ByzantineMax(len(st.Nodes))
+	switch {
 	case byzantineNodes.Len() > tolerated:
 		return run.Lang.Count("status.too-many-liars", byzantineNodes.Len(), append(args, "tolerated", strconv.Itoa(tolerated))...)
 	case isTolerated && proven.Len() > 0:
@@ -106,6 +109,7 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	case proven.Len() > 0:
 		return run.Lang.Count("status.found-out", proven.Len(), "names", run.Names(proven))
 	}
+
 	isIdle := !slices.ContainsFunc(st.Clients, func(c trace.ClientState) bool { return c.HasRequest })
 	if decided := DescribeDecision(run, at, st); decided != "" && isIdle && run.Parameter(st, scenario.Pace, consensus.None, consensus.None) == 0 {
 		return decided

@@ -167,7 +167,9 @@ func diskBoundLeader(run *view.Run, st *trace.State, now consensus.Time) consens
 // None if there is no such node.
 func disruptor(run *view.Run, st *trace.State) consensus.NodeID {
 	_, leader := run.Leader(st)
-	members, electable := run.Members(st), run.Cluster().Electable(st)
+	members := run.Members(st)
+	electable := run.Cluster().Electable(st)
+
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		isCandidate := run.Role(n.Role).CollectsVotes
@@ -178,6 +180,7 @@ func disruptor(run *view.Run, st *trace.State) consensus.NodeID {
 		if !availability.IsRunning(n) || !cannotWin {
 			continue
 		}
+
 		if disturbed := receiversOf(run, st, n.ID).Intersect(electable).Minus(consensus.SetOf(n.ID)); disturbed.Len() > 0 {
 			return n.ID
 		}

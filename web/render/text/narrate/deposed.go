@@ -23,16 +23,20 @@ func lastDeposal(run *view.Run, at view.Cursor) (d deposal, ok bool) {
 	if electionCount < 2 {
 		return d, false
 	}
-	oldElection, newElection := int(elections[electionCount-2]), int(elections[electionCount-1])
+
+	oldElection := int(elections[electionCount-2])
+	newElection := int(elections[electionCount-1])
 	betweenLastElections := func(events []uint32) []uint32 {
 		return events[view.CountBefore(events, oldElection+1):view.CountBefore(events, newElection)]
 	}
+
 	oldLeader := run.Event(oldElection).Node
 	for _, i := range betweenLastElections(run.Index.EventsByMark[view.MarkFault]) {
 		if e := run.Event(int(i)); e.Kind == trace.Crash && e.Node == oldLeader {
 			return d, false
 		}
 	}
+
 	spans := run.Index.LeaderSpans
 	for _, i := range betweenLastElections(run.Index.CandidacyEvents) {
 		e := run.Event(int(i))

@@ -84,6 +84,7 @@ func mergeNodes(run *view.Run, lines []Line) (merged []Line) {
 		if isMerged[i] {
 			continue
 		}
+
 		node, predicate := splitSubject(run, &line)
 		nodes := consensus.SetOf(node)
 		var haveActed consensus.NodeSet // they have a line of their own in between, which they must not overtake
@@ -93,10 +94,12 @@ func mergeNodes(run *view.Run, lines []Line) (merged []Line) {
 			if strings.HasSuffix(next.Text, predicate) && !isMerged[k] && !isLaterFault {
 				if other, says := splitSubject(run, next); says == predicate && !nodes.Has(other) && !haveActed.Has(other) {
 					nodes.Add(other)
-					isMerged[k], line.InCurrentStep = true, line.InCurrentStep || next.InCurrentStep
+					isMerged[k] = true
+					line.InCurrentStep = line.InCurrentStep || next.InCurrentStep
 					continue
 				}
 			}
+
 			if next.Class >= view.ClassFault {
 				break
 			}
@@ -104,6 +107,7 @@ func mergeNodes(run *view.Run, lines []Line) (merged []Line) {
 				haveActed.Add(actor)
 			}
 		}
+
 		if nodes.Len() > 1 {
 			line.Text = run.Lang.Plural(run.Names(nodes), predicate)
 		}
@@ -204,8 +208,11 @@ func feedLine(run *view.Run, i int, class view.Class, currentStep shownStep) Lin
 		MergedLines: 1, AfterCursor: i >= currentStep.eventsBeforeCursor,
 		InCurrentStep: i >= currentStep.firstEvent && i < currentStep.endEvent,
 	}
+
 	if r := run.Rule(e.RuleNumber()); r != nil && (e.Kind == trace.Rule || e.Kind == trace.Switch) {
-		l.Rule, l.RuleName, l.Source = e.RuleNumber(), wording.RuleName(run, e.RuleNumber()), run.Lang.Say(r.Source)
+		l.Rule = e.RuleNumber()
+		l.RuleName = wording.RuleName(run, e.RuleNumber())
+		l.Source = run.Lang.Say(r.Source)
 	}
 	if e.Kind == trace.Violation {
 		_, l.Source, _ = describeViolation(run, e)

@@ -47,7 +47,9 @@ func cacheHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	if len(st.Nodes) != 1 || !availability.IsRunning(&st.Nodes[0]) || !slices.Contains(view.Stages(run), scenario.StageCache) {
 		return ""
 	}
-	c, key := shape.CacheAt(shape.Moment{Run: run, Cursor: at, State: st}, 0), "cache.status.stale"
+
+	c := shape.CacheAt(shape.Moment{Run: run, Cursor: at, State: st}, 0)
+	key := "cache.status.stale"
 	switch {
 	case c.State == nil:
 		return ""
@@ -66,13 +68,16 @@ func anomalyHeadline(run *view.Run, at view.Cursor) string {
 	if len(all) == 0 {
 		return ""
 	}
+
 	a := all[len(all)-1]
 	for _, wrong := range run.WrongResponses(at) {
 		if !wrong.IsAllowed {
 			a = wrong
 		}
 	}
-	e, key := run.Event(int(a.ResponseEvent)), "status.wrong-answer"
+
+	e := run.Event(int(a.ResponseEvent))
+	key := "status.wrong-answer"
 	subject := e // the response to the command that the text quotes
 	switch {
 	case a.IsAllowed && !isNews(run, at, e.T), !a.IsViolation() && at.T-e.T >= staleReadNews:
@@ -80,10 +85,12 @@ func anomalyHeadline(run *view.Run, at view.Cursor) string {
 	case !a.IsViolation():
 		return run.Lang.Get("status.stale-read", "client", run.Name(e.Node), "node", run.Name(e.Peer))
 	case a.Kind == spec.LostWrite:
-		subject, key = run.Event(int(a.Missed)), "status.lost-earlier"
+		subject = run.Event(int(a.Missed))
+		key = "status.lost-earlier"
 	case a.IsAllowed && a.Kind != spec.NotLinearizable:
 		key = "status.stale-answer"
 	}
+
 	text := run.Lang.Get(key, "client", run.Name(e.Node), "command", run.Command(subject.Node, subject.Seq()),
 		"result", run.TranslateResponse(run.Text(e.TextID())))
 	if a.IsAllowed {
@@ -121,7 +128,8 @@ func isNews(run *view.Run, at view.Cursor, t consensus.Time) bool {
 // absentWriteHeadline names the write that has just gone missing or been lost, or returns "". It gives way to a response
 // that shows the damage.
 func absentWriteHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
-	absent, wrong := run.AbsentWrites(at.Events), run.WrongResponses(at)
+	absent := run.AbsentWrites(at.Events)
+	wrong := run.WrongResponses(at)
 	if len(absent) == 0 {
 		return ""
 	}
@@ -129,6 +137,7 @@ func absentWriteHeadline(run *view.Run, at view.Cursor, st *trace.State) string 
 	if !isNews(run, at, e.T) || len(wrong) > 0 && run.Event(int(wrong[len(wrong)-1].ResponseEvent)).T > e.T {
 		return ""
 	}
+
 	// Had a guarantee been violated, that would be the headline.
 	switch last := Violations(run, at, 1); {
 	case e.Fate() == trace.FateLost && len(last) > 0 && last[0].T == e.T:
@@ -237,12 +246,18 @@ func (c *clusterFacts) headline() string {
 
 // describeMissingQuorum explains why no quorum can form. It returns "" if one can.
 func (c *clusterFacts) describeMissingQuorum() string {
-	q, running := c.quorums, c.state.NodesWhere(availability.IsRunning)
+	q := c.quorums
+	running := c.state.NodesWhere(availability.IsRunning)
+
+	// A cluster that has a leader needs no election, so a quorum for decisions is enough.
 	isQuorum := func(nodes consensus.NodeSet) bool { return q.CanElect(nodes) && q.CanDecide(nodes) }
 	if c.leader != nil {
 		isQuorum = q.CanDecide
 	}
-	switch voters, leaders := c.Protocol.TierWith(spec.Acknowledges), c.Protocol.TierWith(spec.Leads); {
+
+	voters := c.Protocol.TierWith(spec.Acknowledges)
+	leaders := c.Protocol.TierWith(spec.Leads)
+	switch {
 	case isQuorumLostForever(c.Run, c.state):
 		return c.Lang.Get("status.gone")
 	case !isQuorum(c.upNodes) && voters != nil && c.voters.Len() < len(c.state.Nodes):
@@ -335,6 +350,7 @@ func (c *clusterFacts) describeLeader() string {
 	if text := cmp.Or(describeGhost(c.Run, c.cursor), c.describeSnapshotLoop(), DescribeStrandedClient(c.Run, c.state), c.describeData()); text != "" {
 		return text
 	}
+
 	args := append(c.textArgs, "leads", c.leaderClause())
 	if c.votersDown() > 0 && c.quorumSize == 1 {
 		return c.Lang.Count("status.down-alone", c.votersDown(), args...)
@@ -342,10 +358,12 @@ func (c *clusterFacts) describeLeader() string {
 	if c.votersDown() > 0 {
 		return c.Lang.Count(c.quorumKey("status.down"), c.votersDown(), args...)
 	}
+
 	running := c.state.NodesWhere(availability.IsRunning).Intersect(c.voters)
 	if cutOff := running.Minus(c.Cluster().Reachable(c.state, c.leader.ID)); cutOff.Len() > 0 {
 		return c.Lang.Get("status.misses", "leads", c.leaderClause(), "names", c.Names(cutOff))
 	}
+
 	for _, id := range c.leader.Members.Learners.Members() {
 		if n := c.state.Node(id); n != nil && n.Up {
 			key := "status.learner-behind"
@@ -355,6 +373,7 @@ func (c *clusterFacts) describeLeader() string {
 			return c.Lang.Get(key, "leads", c.leaderClause(), "learner", c.Name(id))
 		}
 	}
+
 	return cmp.Or(describeDeposal(c.Run, c.cursor, c.leader.ID),
 		c.headlineWithDecided("leads", c.Protocol.Headlines.Leader))
 }
@@ -371,8 +390,10 @@ func (c *clusterFacts) describeSnapshotLoop() string {
 	if n == 0 || !c.state.RulesOff.Has(c.Index.RetentionRule) {
 		return ""
 	}
+
 	e := c.Event(int(c.Index.DiscardEvents[n-1]))
-	follower, lastDiscarded := c.state.Node(e.Peer), consensus.Index(e.B)
+	follower := c.state.Node(e.Peer)
+	lastDiscarded := consensus.Index(e.B)
 	if follower == nil || e.Term != c.term || follower.LastIndex() >= lastDiscarded || !c.Cluster().CanSend(c.state, e.Node, e.Peer) {
 		return ""
 	}

@@ -22,11 +22,14 @@ func (c *clusterFacts) describeData() string {
 		}
 		return ""
 	}
+
 	i := shape.OpenIndex(c.state, c.leader)
 	if i == 0 {
 		return DescribeDecision(c.Run, c.cursor, c.state)
 	}
-	cell, acks := c.leader.At(i), c.Acks(c.cursor, c.leader, i).Intersect(c.quorums.Acceptors)
+
+	cell := c.leader.At(i)
+	acks := c.Acks(c.cursor, c.leader, i).Intersect(c.quorums.Acceptors)
 	key, replies := "status.replicates", "scene.tally.acks"
 	switch {
 	case shape.Of(c.Run).Traits().HasPromises:
@@ -38,6 +41,7 @@ func (c *clusterFacts) describeData() string {
 	case cell.Term < c.term && c.quorums.CanDecide(acks):
 		key = "status.old-entry"
 	}
+
 	count := c.Lang.Count(replies, acks.Len(), "needed", strconv.Itoa(c.quorumSize))
 	return c.Lang.Get(key, append(c.textArgs, "command", wording.HeadlineCommand(c.Run, cell), "count", count)...)
 }
@@ -46,11 +50,12 @@ func (c *clusterFacts) describeData() string {
 // over in each slot. It returns "" if there is neither.
 func (c *clusterFacts) describeSlot() string {
 	var slot consensus.Index
-	var proposers consensus.NodeSet
-	var ballot consensus.Term
 	for _, id := range c.candidates.Members() {
 		slot = max(slot, c.state.Node(id).PromisedSlot)
 	}
+
+	var proposers consensus.NodeSet
+	var ballot consensus.Term
 	for _, id := range c.candidates.Members() {
 		if n := c.state.Node(id); n.PromisedSlot == slot && slot > n.Commit && !n.At(slot).Chosen {
 			proposers.Add(id)
@@ -60,6 +65,7 @@ func (c *clusterFacts) describeSlot() string {
 	if slot == 0 || proposers.Len() == 0 {
 		return ""
 	}
+
 	for back, key := range [...]string{"status.chosen-unknown", "status.next-slot"} {
 		i := slot - consensus.Index(back)
 		choice := shape.Of(c.Run).Choice(shape.Moment{Run: c.Run, Cursor: c.cursor, State: c.state}, i, c.quorums)

@@ -19,9 +19,11 @@ type Incident struct {
 func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
 	consider := func(t consensus.Time, key string, args ...string) {
 		if !ok || t > last.T {
-			last, ok = Incident{t, run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)}, true
+			last = Incident{t, run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)}
+			ok = true
 		}
 	}
+
 	if reports := run.AbsentWrites(at.Events); len(reports) > 0 {
 		key := "incident.missing"
 		switch reports[0].Fate() {
@@ -32,9 +34,11 @@ func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
 		}
 		consider(reports[0].T, key)
 	}
+
 	if v, isAlarming := AlarmingViolation(run, at); isAlarming {
 		consider(v.T, "incident.violation", "name", v.Name)
 	}
+
 	if all := run.Anomalies(at); len(all) > 0 {
 		a, key := all[len(all)-1], "incident.anomaly"
 		if a.Kind == spec.StaleRead {

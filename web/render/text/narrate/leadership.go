@@ -56,7 +56,10 @@ func proposerHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	proposers := c.candidates.Len()
 	c.textArgs = c.commonTextArgs(proposers > 1 || proposers == 1 && c.leader == nil)
 
-	switch missing, stranded, chosen := c.describeMissingQuorum(), DescribeStrandedClient(run, st), c.describeSlot(); {
+	missing := c.describeMissingQuorum()
+	stranded := DescribeStrandedClient(run, st)
+	chosen := c.describeSlot()
+	switch {
 	case missing != "":
 		return missing
 	case proposers == 0 && stranded != "":
@@ -81,17 +84,21 @@ func proposerHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 
 // coordinatorHeadline returns the headline of a cluster whose reads and writes have separate quorums.
 func coordinatorHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
-	c, h := collectClusterFacts(run, at, st), &run.Protocol.Headlines
-	running, reach := st.NodesWhere(availability.IsRunning), 0
+	c := collectClusterFacts(run, at, st)
+	h := &run.Protocol.Headlines
+	running := st.NodesWhere(availability.IsRunning)
+	reach := 0
 	for _, id := range running.Members() {
 		reach = max(reach, run.Cluster().Reachable(st, id).Len())
 	}
+
 	readSize, writeSize := c.quorums.ElectionSize, c.quorums.DecisionSize
 	writers := run.Leaders(st).Intersect(running)
 	coordinators := c.candidates.Union(writers)
 	args := []string{
 		"names", run.Names(coordinators), "reach", strconv.Itoa(reach), "r", strconv.Itoa(readSize), "w", strconv.Itoa(writeSize),
 	}
+
 	switch refusal := c.describeUnavailable(); {
 	case refusal != "":
 		return refusal
@@ -109,6 +116,7 @@ func coordinatorHeadline(run *view.Run, at view.Cursor, st *trace.State) string 
 	case coordinators.Len() == 1:
 		return run.Lang.Say(h.OneCandidate, args...)
 	}
+
 	requests := run.Index.Requests
 	if n := sort.Search(len(requests), func(i int) bool { return int(requests[i].InvokeEvent) >= at.Events }); n > 0 && requests[n-1].EndsBefore(at.Events) {
 		if e := run.Event(int(requests[n-1].EndEvent) - 1); e.IsRefusal() && e.Status() == consensus.StatusUnsupported {
@@ -116,6 +124,7 @@ func coordinatorHeadline(run *view.Run, at view.Cursor, st *trace.State) string 
 			return run.Lang.Get("status."+wording.UnsupportedKey(run, command), "command", command)
 		}
 	}
+
 	idle := h.Idle
 	if run.RegisterCount(at.Events) == 0 {
 		idle = h.Beginning

@@ -18,6 +18,7 @@ func Sentence(run *view.Run, i int) string {
 	if i < 0 || i >= run.Len() {
 		return ""
 	}
+
 	e := run.Event(i)
 	switch e.Kind {
 	case trace.Manual:
@@ -148,6 +149,7 @@ func noteSentence(run *view.Run, i int, e *trace.Event) string {
 	withCommand := func() []string {
 		return append(args, "command", wording.CellText(run, trace.Cell{Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()}))
 	}
+
 	switch e.Kind {
 	case trace.Role:
 		// A plugin has no Rule event whose sentence names the term, so this sentence names it.
@@ -226,6 +228,7 @@ func clientSentence(run *view.Run, i int, e *trace.Event) string {
 		command = wording.CommandText(run, command)
 	}
 	args = append(args, "command", wording.QuoteText(command))
+
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Node == consensus.Clock { // the leader proposes this command because a deadline has passed
@@ -258,6 +261,7 @@ func clientSentence(run *view.Run, i int, e *trace.Event) string {
 		}
 		return run.Lang.Get("event.give-up", append(args, "attempts", strconv.Itoa(int(e.Attempts())))...)
 	}
+
 	switch status := e.Status(); {
 	case status == consensus.StatusNotLeader && e.LeaderHint() != consensus.None:
 		return run.Lang.Get("event.refuse-leader", append(args, "leader", run.Name(e.LeaderHint()))...)

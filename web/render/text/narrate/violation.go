@@ -70,14 +70,18 @@ func withConflictingValues(run *view.Run, i int, sentence string) string {
 	if !ok {
 		return sentence
 	}
+
 	e := run.Event(i)
-	value, other := wording.EntryLabel(run, entries[0]), wording.EntryLabel(run, entries[1])
+	value := wording.EntryLabel(run, entries[0])
+	other := wording.EntryLabel(run, entries[1])
 	isSameRequest := entries[0].Client == entries[1].Client && entries[0].Seq == entries[1].Seq
 	if value == other && !isSameRequest {
 		other = run.Lang.Get("violation.other-request", "value", other)
 	}
+
 	values := run.Lang.Get("violation.values", "node", run.Name(e.Node), "value", value,
 		"peer", run.Name(e.Peer), "other", other, "indexword", run.IndexWord(), "index", wording.FormatInt(run.OriginalIndex(e.Index())))
+
 	traits := shape.Of(run).Traits()
 	isAboutChoice := traits.HasChoices && run.Protocol.Invariants[e.Invariant()].Kind == spec.Agreement
 	if traits.HidesTerms || isAboutChoice { // the sentence names no terms, or is needed to say that both values are chosen
@@ -105,9 +109,11 @@ func describeHarm(run *view.Run, harm view.Harm) Violation {
 	e := run.Event(harm.Event)
 	b := Violation{Event: harm.Event, T: e.T, IsCalm: harm.IsAllowed}
 	if harm.Response != nil {
-		b.Name, b.Text = run.Lang.Get("seen.promise"), DescribeWrongResponse(run, *harm.Response)
+		b.Name = run.Lang.Get("seen.promise")
+		b.Text = DescribeWrongResponse(run, *harm.Response)
 	} else {
-		b.Name, b.Text = run.Lang.Get("fate.promise"), FateSentence(run, e)
+		b.Name = run.Lang.Get("fate.promise")
+		b.Text = FateSentence(run, e)
 	}
 	return b
 }
@@ -175,8 +181,10 @@ func describeViolation(run *view.Run, e *trace.Event) (name, source, howBroken s
 		name = run.Lang.Get("invariant.unknown", "n", strconv.Itoa(e.Invariant()))
 		return name, "", name
 	}
+
 	info := &run.Protocol.Invariants[e.Invariant()]
-	name, source = run.Lang.Say(info.Name), run.Lang.Say(info.Source)
+	name = run.Lang.Say(info.Name)
+	source = run.Lang.Say(info.Source)
 	return name, source, wording.ProtocolSentence(run, info.Sentence(e.Variant()), e.SentenceValues(run.Protocol))
 }
 

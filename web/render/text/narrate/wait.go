@@ -205,6 +205,7 @@ func WhyMissing(run *view.Run, st *trace.State, node *trace.Node, counted consen
 // the node needs votes or promises, and not just copies or replies.
 func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSet, needsVotes bool) {
 	var down, paused, unreachable, cannotReply, voteMissing, votedOtherwise, inLaterTerm, inFlight, refused consensus.NodeSet
+
 	// A pre-vote is about the next term, so the votes of this term do not explain it.
 	isElection := needsVotes && candidatesShareTerms(w.Run) && !w.Role(node.Role).IsPreVote
 	for _, id := range w.QuorumsFor(w.state, node).Voters().Members() {
@@ -231,6 +232,7 @@ func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSe
 			refused.Add(id)
 		}
 	}
+
 	for _, reason := range [...]struct {
 		key string
 		set consensus.NodeSet
@@ -259,6 +261,7 @@ func (w *waitReasons) addEntryWaits(node *trace.Node, i consensus.Index) {
 		"node", node.ID.String(), "indexword", w.IndexWord(), "index", wording.FormatInt(w.OriginalIndex(i)),
 		"command", ShortEntryText(w.Run, entry.Client, entry.Seq),
 	}
+
 	switch {
 	case !entry.HasEntry || i <= node.Applied || i <= node.SnapshotIndex:
 		return
@@ -272,6 +275,7 @@ func (w *waitReasons) addEntryWaits(node *trace.Node, i consensus.Index) {
 	if w.addCommittedElsewhere(node, i) {
 		return
 	}
+
 	quorums := w.Quorums(w.state)
 	holders := view.NodesWithEntry(w.state, entry, i)
 	_, leaderID := w.Leader(w.state)

@@ -155,6 +155,7 @@ func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
 		w.sentences = append(w.sentences, Sentence(w.Run, lastEvent))
 		return
 	}
+
 	for i := range w.state.Messages {
 		switch message := &w.state.Messages[i]; {
 		case message.From == id && message.To == client.AskedNode:
@@ -165,6 +166,7 @@ func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
 			return
 		}
 	}
+
 	if askedNode != nil && !askedNode.Up {
 		w.add("asked-down", args...)
 		return
@@ -176,6 +178,7 @@ func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
 	if askedNode == nil { // the client has not sent its request yet
 		return
 	}
+
 	w.add("answer", args...)
 	for i := askedNode.LastIndex(); i > askedNode.Applied && i > askedNode.SnapshotIndex; i-- {
 		if e := askedNode.At(i); e.HasEntry && e.Client == id && e.Seq == client.Seq {

@@ -125,7 +125,8 @@ func (p *report) add(other report) {
 	if !p.highest.HasEntry {
 		*p = other
 	}
-	p.first, p.last = min(p.first, other.first), max(p.last, other.last)
+	p.first = min(p.first, other.first)
+	p.last = max(p.last, other.last)
 	p.differ = p.differ || p.highest.Hash != other.highest.Hash
 	if other.highest.Term > p.highest.Term {
 		p.highest = other.highest

@@ -78,6 +78,7 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 			r = d.beginReplication(owner, slot, c)
 		}
 	}
+
 	followsElection := r.first < d.lastElection[d.scope(slot)]
 	followsDeletion := d.find(entryKey(Deletion, slot, c)).beginsAfter(r.first)
 	if d.followsFault(r, n) || followsElection || followsDeletion {
@@ -86,12 +87,15 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 			r.hadIt = r.nodes.Minus(consensus.SetOf(n.ID))
 		}
 	}
+
 	d.latest[k] = r
 	d.edit(r).cell = c
 	if r.first == d.now {
 		r.apart = d.apartFrom(n)
 	}
-	if !d.grammar.HasPhases && r.first > d.lastFault { // A line above a fault does not show what that has destroyed.
+
+	// A line above a fault does not show what that fault has destroyed.
+	if !d.grammar.HasPhases && r.first > d.lastFault {
 		r.nodes = view.NodesWithEntry(d.state, c, slot)
 		if r.first == d.now {
 			d.takeOver(r, owner, n)

@@ -164,20 +164,24 @@ func (d *reader) readUntil(end int) {
 		d.lastElection = map[consensus.Index]int{}
 		d.work = map[key]*work{}
 	}
+
 	for ; d.now < end; d.now++ {
 		e := d.run.Event(d.now)
 		if d.grammar == outline {
 			d.readOutline(e)
 			continue
 		}
+
 		d.watchReach(e)
 		n := d.state.Node(e.Node)
 		if n != nil {
 			d.readBefore(n, e)
 		}
+
 		d.state.Apply(e)
 		d.readBand(e)
 		d.readNote(e)
+
 		switch {
 		case n != nil:
 			d.readAfter(n, e)
@@ -289,16 +293,19 @@ func (d *reader) send(n *trace.Node, e *trace.Event) {
 		d.answer(n, e)
 		return
 	}
+
 	s := &d.steps[n.ID]
 	m := d.message(e.ID)
 	m.lastFault = d.lastFault
 	if e.Flags&consensus.FlagReply != 0 && s.input.Kind == trace.Deliver && s.input.Peer == e.Peer {
 		m.lastFault = s.lastFault
 	}
+
 	r := s.subject
 	if r == nil || r.owner != n.ID && r.owner != e.Peer {
 		return
 	}
+
 	m.subject = r
 	switch {
 	case r.owner == n.ID:
@@ -353,6 +360,7 @@ func (d *reader) fire(n *trace.Node, e *trace.Event) {
 	if rule == nil {
 		return
 	}
+
 	s := &d.steps[n.ID]
 	handlesRequest := s.input.Peer.IsClient()
 	label, isOff := sequence.RuleLabel(d.run, e, d.state.RulesOff)
@@ -362,11 +370,13 @@ func (d *reader) fire(n *trace.Node, e *trace.Event) {
 			d.edit(r).reason = e // a mechanism for reads holds it back, or answers it
 		}
 	}
+
 	meaning := d.meaning(e)
 	explainsRun := meaning == Explains && label != "" && !handlesRequest
 	if isOff || explainsRun {
 		d.noteRule(e, isOff)
 	}
+
 	switch meaning {
 	case Prepares:
 		d.beginElection(n, e.Term, e.Slot())

@@ -35,6 +35,7 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 		}
 		return Sentence{p.head, tail}
 	}
+
 	details := cmp.Or(p.detail, p.client)
 	if p.detail != "" && p.client != "" {
 		details = lang.Get("round.detail", "text", p.detail, "detail", p.client)
@@ -43,6 +44,7 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 	if p.count != "" {
 		whole = join(lang.Clauses(p.count, p.result), details)
 	}
+
 	brief = whole
 	if len(brief.String()) > briefBytes && p.result+details != "" {
 		brief = join(cmp.Or(p.briefResult, p.result), cmp.Or(p.briefDetail, p.detail, p.client))
@@ -89,6 +91,7 @@ func (s *Story) describe(g *group) description {
 		}
 		return p
 	}
+
 	if r.kind == Deletion {
 		return s.describeDeletion(r, s.values(g))
 	}
@@ -127,6 +130,7 @@ func (d *reader) describeElection(r *round) description {
 	case r.isSolid || r.isOpen || r.isContinued:
 		head = "round.runs"
 	}
+
 	p := description{head: run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term)), count: d.count(r, count)}
 	if r.marks() != r.nodes {
 		p.count = run.Lang.Get("round.in-time", "count", p.count, "node", run.Name(r.owner), "n", strconv.Itoa(r.nodes.Len()))
@@ -134,16 +138,20 @@ func (d *reader) describeElection(r *round) description {
 	if d.grammar.HasPhases {
 		p.briefHead = run.Lang.Get("round.runs", "term", run.TermText(r.term))
 	}
-	if r.hasFailed() && r.isQuorum(r.marks()) && !r.isCutOff { // The marks alone would suggest that it has won.
+
+	// The marks alone would suggest that the round has succeeded.
+	if r.hasFailed() && r.isQuorum(r.marks()) && !r.isCutOff {
 		p.briefHead = p.head
 		p.briefDetail = d.whyNot(r)
 	}
+
 	if d.grammar.PreparesEachSlot {
 		if r.cell.Client.IsClient() && (!r.isSolid || r.reporters.Len() > 0) { // no phase 2 may ever name this value
 			p.head = run.Lang.Get("round.wants", "text", p.head, "value", wording.EntryLabel(run, r.cell))
 		}
 		p.head = d.inSlot(r, p.head)
 	}
+
 	switch value := wording.EntryLabel(run, r.reported.highest); {
 	case r.topic == lateSupport:
 		p.briefHead = run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term))
@@ -178,6 +186,7 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 	if r.isRetried {
 		p.essential = p.client
 	}
+
 	if d.grammar.HasPhases {
 		p.briefHead = value
 		if r.topic != learnedEntry {
@@ -189,10 +198,12 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 			p.head = d.inSlot(r, p.head)
 		}
 	}
+
 	isQuorum := r.voters.CanDecide(r.nodes)
 	if d.grammar.HasInSyncSet {
 		isQuorum = r.isKnown
 	}
+
 	result := "round.undecided"
 	switch late := r.nodes.Minus(r.hadIt); {
 	case r.topic == initialEntry:
@@ -279,7 +290,8 @@ func (d *reader) count(r *round, key string) string {
 // whyNot explains a round that has not succeeded.
 func (d *reader) whyNot(r *round) string {
 	lang := d.run.Lang
-	refusal, ending := d.explain(r, r.reason), d.explain(r, r.ending)
+	refusal := d.explain(r, r.reason)
+	ending := d.explain(r, r.ending)
 	switch {
 	case r.isCutOff:
 		return lang.Get("round.cut-off", "node", d.run.Name(r.owner))

@@ -122,6 +122,7 @@ func (s *Story) Line(i int) Line {
 		Owner: r.owner, Nodes: r.marks(), Refusers: r.refusers.Minus(r.marks()), Reporters: r.reporters,
 		IsSolid: r.isSolid, IsUnfinished: r.isOpen, IsFailure: s.patternOf(r) == failure,
 	}
+
 	switch r.kind {
 	case Election:
 		l.Hue = s.run.BallotHue(r.term)
@@ -135,6 +136,7 @@ func (s *Story) Line(i int) Line {
 			l.Nodes.Add(r.owner)
 		}
 	}
+
 	p := s.describe(g)
 	switch lang := s.run.Lang; {
 	case !g.isSummary && slices.Contains(s.continuing, r):
@@ -191,6 +193,7 @@ func (s *Story) groupAfter(g group, r *round) group {
 	if s.grammar.PreparesEachSlot || s.grammar == outline {
 		examples = 4
 	}
+
 	next := group{number: g.number + 1, first: r, streak: 1}
 	switch {
 	case g.last == nil || s.hasBandBetween(g.last, r):
@@ -203,6 +206,7 @@ func (s *Story) groupAfter(g group, r *round) group {
 	default:
 		next.streak = g.streak + 1
 	}
+
 	next.lastEvent = max(next.lastEvent, r.last)
 	next.size++
 	if r.isAttempt() || next.last == nil {

@@ -33,14 +33,19 @@ func (*blocks) tallies(f tallyFinder) []Tally {
 	if f.isBusy && f.State.T < last+f.linger {
 		return nil
 	}
+
+	// A block without an honest vote was no rival of the one that is decided.
 	byzantineNodes := view.ByzantineNodes(f.State)
-	if slices.ContainsFunc(votes, func(b view.BlockVotes) bool { return b.IsDecided }) { // a block without an honest vote was no rival
+	if slices.ContainsFunc(votes, func(b view.BlockVotes) bool { return b.IsDecided }) {
 		votes = slices.DeleteFunc(votes, func(b view.BlockVotes) bool {
 			return !b.IsDecided && b.Prevotes.Union(b.Precommits).Minus(byzantineNodes).Len() == 0
 		})
 	}
+
 	for _, b := range votes {
-		q, kind, value := Tally{Nodes: b.Prevotes, Hue: f.Run.ValueHue(b.Block)}, spec.Prevote, wording.EntryLabel(f.Run, b.Block)
+		q := Tally{Nodes: b.Prevotes, Hue: f.Run.ValueHue(b.Block)}
+		kind := spec.Prevote
+		value := wording.EntryLabel(f.Run, b.Block)
 		replies := "prevotes"
 		if b.IsDecided || b.Precommits.Minus(byzantineNodes).Len() > 0 || b.Prevotes.Len() == 0 {
 			q.Nodes, kind, replies = b.Precommits, spec.Precommit, "precommits"
@@ -48,15 +53,20 @@ func (*blocks) tallies(f tallyFinder) []Tally {
 		if b.IsNil {
 			value = "nil"
 		}
-		if b.IsDecided && len(votes) == 1 { // rival blocks stay, because they show what a Byzantine node has tried
+
+		// Rival blocks stay, because they show what a Byzantine node has tried.
+		if b.IsDecided && len(votes) == 1 {
 			if f.Run.Machine.IsRead(f.Run.CellCommand(b.Block)) { // what matters about a read is its response
 				return nil
 			}
 			q.endsAt = last + f.linger
 		}
+
 		// Every node decides for itself, so the tally is that of the node that is closest to deciding.
 		counter, signers := f.Run.BestInformed(f.Cursor, f.State, b, kind)
-		q.Replies, q.Needed, q.IsComplete = signers, f.sizes.DecisionSize, b.IsDecided || f.sizes.CanDecide(signers)
+		q.Replies, q.Needed = signers, f.sizes.DecisionSize
+		q.IsComplete = b.IsDecided || f.sizes.CanDecide(signers)
+
 		text, names := "open-at", consensus.SetOf(counter)
 		switch undecided := f.State.NodesWhere(func(n *trace.Node) bool { return n.Up }).Minus(b.Deciders).Minus(byzantineNodes); {
 		case b.IsDecided && undecided.Len() == 0:

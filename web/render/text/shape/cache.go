@@ -40,12 +40,15 @@ type CacheStep struct {
 func CacheAt(m Moment, clientsMax int) (c Cache) {
 	const stepsMax = 64
 	run := m.Run
-	if c.State, _ = run.NewestMachine(m.Cursor.Events).(*lookaside.State); c.State == nil {
+	c.State, _ = run.NewestMachine(m.Cursor.Events).(*lookaside.State)
+	if c.State == nil {
 		return c
 	}
+
 	for i := range min(clientsMax, len(m.State.Clients)) {
 		c.Columns = append(c.Columns, CacheClient{ID: consensus.Client(i + 1)})
 	}
+
 	requests := run.Index.Requests
 	end, _ := slices.BinarySearchFunc(requests, m.Cursor.Events, func(r view.RequestRecord, n int) int { return int(r.InvokeEvent) - n })
 	for i := max(0, end-stepsMax); i < end; i++ {
@@ -54,6 +57,7 @@ func CacheAt(m Moment, clientsMax int) (c Cache) {
 		if step.Column < 0 || step.Column >= len(c.Columns) {
 			continue
 		}
+
 		result := " …"
 		if r.EndsBefore(m.Cursor.Events) {
 			result = " → ?"
@@ -65,6 +69,7 @@ func CacheAt(m Moment, clientsMax int) (c Cache) {
 		if step.Response == machine.OK {
 			result = ""
 		}
+
 		step.Label, step.Value = step.Command+result, step.Command
 		step.IsRefused = lookaside.IsRefusal(step.Response)
 		if words := strings.Fields(step.Command); len(words) > 1 && words[0] != "update" { // the others name their client

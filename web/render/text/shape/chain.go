@@ -49,17 +49,21 @@ func (c *Chain) read(m Moment, e *trace.Event, isDecision bool) {
 	if isDecision || e.Signer() == e.Node {
 		self.Add(e.Node)
 	}
+
 	if !isDecision && (e.Outcome() == spec.PrevoteNil || e.Outcome() == spec.PrecommitNil) {
 		c.NilVotes[height] = c.NilVotes[height].Union(self)
 		return
 	}
 	c.NilVotes[height] = c.NilVotes[height].Minus(self)
+
 	i := slices.IndexFunc(c.Blocks[height], func(b *Block) bool { return b.hash == e.ValueHash() })
 	if i < 0 {
 		i = len(c.Blocks[height])
 		c.Blocks[height] = append(c.Blocks[height], &Block{Entry: trace.Cell{Client: e.Peer, Seq: e.Seq()}, Round: -1, hash: e.ValueHash()})
 	}
-	b, isPrecommit := c.Blocks[height][i], !isDecision && e.Outcome() == spec.Precommit
+
+	b := c.Blocks[height][i]
+	isPrecommit := !isDecision && e.Outcome() == spec.Precommit
 	if round > b.Round || round == b.Round && isPrecommit && !b.HasPrecommits {
 		b.Round, b.HasPrecommits, b.Received = round, isPrecommit, map[consensus.NodeID]consensus.NodeSet{}
 	}
@@ -69,16 +73,24 @@ func (c *Chain) read(m Moment, e *trace.Event, isDecision bool) {
 		signers.Add(e.Signer())
 		b.Received[e.Node] = signers
 	}
-	decided, liars := 0, m.State.NodesWhere(func(n *trace.Node) bool { return n.WasByzantine })
+
+	// Only the decisions of honest nodes make a fork. A node that has ever lied stays excluded.
+	decided := 0
+	liars := m.State.NodesWhere(func(n *trace.Node) bool { return n.WasByzantine })
 	for _, rival := range c.Blocks[height] {
-		if rival.Backers = rival.Backers.Minus(self); isPrecommit {
+		rival.Backers = rival.Backers.Minus(self)
+		if isPrecommit {
 			rival.Locked = rival.Locked.Minus(self)
 		}
 		decided += min(1, rival.Decided.Minus(liars).Len())
 	}
-	if b.Backers = b.Backers.Union(self); isPrecommit {
+	b.Backers = b.Backers.Union(self)
+	if isPrecommit {
 		b.Locked = b.Locked.Union(self)
 	}
+
+	// The height stays at the first fork. It moves on only for more backers than can be Byzantine, so that liars alone
+	// cannot move it.
 	if !c.IsForked && (decided > 1 || height > c.Height && b.Backers.Len() > spec.ByzantineMax(len(m.State.Nodes))) {
 		c.Height, c.IsForked = height, decided > 1
 	}

@@ -51,7 +51,8 @@ func (l *log) Chips(m Moment, n *trace.Node) []Chip {
 
 func (l *log) tallies(f tallyFinder) []Tally {
 	f.visitLeaders(func(q Tally, i consensus.Index) {
-		kind, sizes := "open", f.Run.QuorumsOf(f.State, f.State.Node(q.Owner).Members)
+		kind := "open"
+		sizes := f.Run.QuorumsOf(f.State, f.State.Node(q.Owner).Members)
 		if q.IsComplete && 2*sizes.DecisionSize > sizes.Acceptors.Len() { // an entry on fewer nodes can still be lost
 			kind = "committed"
 		}

@@ -62,7 +62,8 @@ const fieldsMax = 32
 func (*registers) Fields(m Moment, n *trace.Node) (fields []consensus.Field) {
 	run := m.Run
 	for keyNumber := range min(run.RegisterCount(m.Cursor.Events), fieldsMax) {
-		r, key := run.Register(m.Cursor.Events, n.ID, keyNumber), "register.promised"
+		r := run.Register(m.Cursor.Events, n.ID, keyNumber)
+		key := "register.promised"
 		if r.HasEntry {
 			key = "register.row"
 		}

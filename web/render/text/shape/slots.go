@@ -25,7 +25,8 @@ func newSlots(base log) *slots {
 
 func (s *slots) Cell(m Moment, n *trace.Node, column consensus.Index) Cell {
 	c := s.log.Cell(m, n, column)
-	c.IsVacant, c.ShowsPromise = !c.HasEntry, c.HasEntry && !c.IsDecided && c.PromisedBallot > c.Term
+	c.IsVacant = !c.HasEntry
+	c.ShowsPromise = c.HasEntry && !c.IsDecided && c.PromisedBallot > c.Term
 	return c
 }
 
@@ -111,12 +112,16 @@ func (s *slots) addAcceptors(f *tallyFinder, q Tally, slot consensus.Index) {
 	first, second := s.acceptances.leading(slot, f.Cursor.Events, f.sizes)
 	for _, p := range [...]proposal{first, second} {
 		q := q
-		q.Nodes, q.Hue, q.IsComplete = p.acceptors, f.Run.EntryHue(p.entry), f.sizes.CanDecide(p.acceptors)
+		q.Nodes = p.acceptors
+		q.Hue = f.Run.EntryHue(p.entry)
+		q.IsComplete = f.sizes.CanDecide(p.acceptors)
+
 		if n := f.State.Node(cmp.Or(q.Owner, f.Run.Protocol.Proposer(p.entry.Term))); n != nil && n.Up && f.Run.ShownTerm(f.Cursor, n) == p.entry.Term {
 			if replies := f.Run.Acks(f.Cursor, n, slot); f.sizes.CanDecide(replies) || f.Run.Role(n.Role).IsLeader && slot > n.Commit && !n.At(slot).Chosen {
 				q.Owner, q.Replies, q.Needed = n.ID, replies, f.sizes.DecisionSize
 			}
 		}
+
 		isKnown, _ := slotStatus(f.State, slot)
 		q.IsFaded = isKnown && !s.hasLeader && second.entry.Term == 0 && f.hasMovedOn(p.entry)
 		f.addProposal(q, wording.EntryLabel(f.Run, p.entry))
@@ -129,8 +134,10 @@ func (s *slots) addAcceptors(f *tallyFinder, q Tally, slot consensus.Index) {
 func currentSlot(st *trace.State) consensus.Index {
 	var committed, lastSlot consensus.Index
 	for i := range st.Nodes {
-		committed, lastSlot = max(committed, st.Nodes[i].Commit), max(lastSlot, st.Nodes[i].LastIndex())
+		committed = max(committed, st.Nodes[i].Commit)
+		lastSlot = max(lastSlot, st.Nodes[i].LastIndex())
 	}
+
 	lastChosen := committed
 	for slot := committed + 1; slot <= min(lastSlot, committed+slotLookaheadMax); slot++ {
 		switch isChosen, isAccepted := slotStatus(st, slot); {

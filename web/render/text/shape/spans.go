@@ -110,6 +110,7 @@ func (t *Tenures) Seek(m Moment) {
 	if !t.leadsTo(m) || hasService != t.hasService {
 		*t = Tenures{position: startOf(run), hasService: hasService, lastWriter: map[string]consensus.NodeID{}}
 	}
+
 	for ; t.next < m.Cursor.Events; t.next++ {
 		e := run.Event(t.next)
 		if hasService {
@@ -117,6 +118,7 @@ func (t *Tenures) Seek(m Moment) {
 		} else {
 			t.readPromises(m, e, quorums)
 		}
+
 		switch e.Kind {
 		case trace.Role:
 			t.active.Remove(e.Node)
@@ -131,6 +133,8 @@ func (t *Tenures) Seek(m Moment) {
 		case trace.Wake, trace.Boot:
 			t.end(Idle, e.Node, "", e.T)
 		}
+
+		// A span that has ended is dropped first, because an ongoing one is still part of the present, however old it is.
 		if len(t.Spans) > recentMax {
 			oldest := max(0, slices.IndexFunc(t.Spans, func(s *Span) bool { return s.To != Ongoing }))
 			t.Spans = slices.Delete(t.Spans, oldest, oldest+1)
@@ -149,9 +153,12 @@ func (t *Tenures) Seek(m Moment) {
 		if isFenced {
 			service.Detail = t.lang.Get("spans.fenced")
 		}
-		t.Lanes, t.Pace, t.Cluster = append(t.Lanes, service), 60*latency, t.lang.Get("spans.cluster")
+		t.Lanes = append(t.Lanes, service)
+		t.Pace = 60 * latency
+		t.Cluster = t.lang.Get("spans.cluster")
 		return
 	}
+
 	for _, id := range t.proposers {
 		t.Lanes = append(t.Lanes, Lane{ID: id, Name: run.Name(id), Hue: t.hue(id)})
 	}
@@ -159,7 +166,9 @@ func (t *Tenures) Seek(m Moment) {
 	if t.shape.Traits().HasPromises {
 		acceptors.Name = t.lang.Get("spans.acceptors")
 	}
-	t.Lanes, t.Pace, t.Cluster = slices.Insert(t.Lanes, (len(t.Lanes)+1)/2, acceptors), latency*5/4, t.lang.Get("spans.others")
+	t.Lanes = slices.Insert(t.Lanes, (len(t.Lanes)+1)/2, acceptors)
+	t.Pace = latency * 5 / 4
+	t.Cluster = t.lang.Get("spans.others")
 }
 
 // hue returns the color of a client or a proposer. Proposers skip blue, which often names a value.
@@ -226,7 +235,8 @@ func (t *Tenures) readLeases(e *trace.Event) {
 		}
 	case e.Kind == trace.Invoke && strings.HasPrefix(run.Text(e.TextID()), run.Machine.Service.GrantCommand+" "):
 		prefix, _ := run.Machine.ServiceWriteParts(run.Text(e.TextID()), "")
-		resource, title := consensus.ParseServiceWrite(prefix).Resource, t.lang.Get("spans.asks")
+		resource := consensus.ParseServiceWrite(prefix).Resource
+		title := t.lang.Get("spans.asks")
 		if t.ongoing(Holding, e.Node, resource) != nil {
 			title = t.lang.Get("spans.renewing")
 		}
@@ -247,6 +257,7 @@ func (t *Tenures) readLeases(e *trace.Event) {
 			Title: t.lang.Get("spans.write", "name", run.Name(e.Peer)), Detail: wording.TokenText(run, e.Token()),
 			IsWrong: e.Outcome() == trace.ServedStale, IsRefused: e.Outcome() == trace.ServedRefused,
 		}
+
 		resource := consensus.ParseServiceWrite(run.Text(e.TextID())).Resource
 		if last := cmp.Or(t.lastWriter[resource], e.Peer); s.IsWrong && last != e.Peer {
 			s.Detail = t.lang.Get("spans.overwrites", "name", run.Name(last))
@@ -256,6 +267,7 @@ func (t *Tenures) readLeases(e *trace.Event) {
 		} else {
 			t.lastWriter[resource] = e.Peer
 		}
+
 		a := t.arrow(run.Event(max(0, t.next-1)).ID) // the write's Deliver event
 		a.Due, a.IsWrong, a.IsRefused = e.T, s.IsWrong, s.IsRefused
 		t.begin(s)
@@ -266,14 +278,17 @@ func (t *Tenures) readLeases(e *trace.Event) {
 func (t *Tenures) readGrant(e *trace.Event) {
 	run := t.run
 	prefix, token := run.Machine.ServiceWriteParts(run.Command(e.Node, e.Seq()), run.Text(e.TextID()))
-	right, request := consensus.ParseServiceWrite(prefix+" "+token), cmp.Or(t.ongoing(Asking, e.Node, ""), new(Span))
+	right := consensus.ParseServiceWrite(prefix + " " + token)
+	request := cmp.Or(t.ongoing(Asking, e.Node, ""), new(Span))
 	request.To = e.T
+
 	switch held := t.ongoing(Holding, e.Node, right.Resource); {
 	case token == "":
 		request.Title = t.lang.Get("spans.rejected", "request", request.Title)
 		t.end(Holding, e.Node, right.Resource, e.T)
 	case held != nil && held.right == right:
-		held.Peer, request.Title = e.Peer, t.lang.Get("spans.renewed", "node", run.Name(e.Peer))
+		held.Peer = e.Peer
+		request.Title = t.lang.Get("spans.renewed", "node", run.Name(e.Peer))
 	default:
 		request.Title = ""
 		t.begin(Span{
@@ -308,7 +323,8 @@ func (t *Tenures) readPromises(m Moment, e *trace.Event, quorums spec.Quorums) {
 		a := t.arrow(run.Index.CauseOf(e.ID))
 		a.refusers.Add(e.Node)
 		if !a.IsRefused && !quorums.CanDecide(all.Minus(a.refusers)) {
-			a.IsRefused, a.Label = true, t.lang.Get("spans.rejected", "request", a.Label)
+			a.IsRefused = true
+			a.Label = t.lang.Get("spans.rejected", "request", a.Label)
 		}
 	default:
 		t.readBroadcast(e)
@@ -335,21 +351,25 @@ func (t *Tenures) readTerm(m Moment, e *trace.Event, quorums spec.Quorums) {
 	if e.Term == t.promised || e.Term == 0 {
 		return
 	}
+
 	below := m.State.NodesWhere(func(n *trace.Node) bool { return t.terms[n.ID] < e.Term })
 	at := m.State.NodesWhere(func(n *trace.Node) bool { return t.terms[n.ID] == e.Term })
 	isSuperseded := e.Term < t.promised && !quorums.CanDecide(at)
 	if isSuperseded || quorums.CanDecide(below) {
 		return
 	}
+
 	s := Span{From: e.T, Title: run.TermWord(), Detail: run.TermText(e.Term), IsPromise: true}
 	if t.shape.Traits().HasPromises {
 		s.Title = t.lang.Get("spans.promised")
 	}
 	for _, a := range t.Arrows {
 		if sent, _ := run.MessageEvents(a.first); sent >= 0 && run.Event(sent).Term == e.Term {
-			s.Hue, a.Due = a.Hue, max(a.Due, e.T) // the arrow points at the promise that it won
+			s.Hue = a.Hue
+			a.Due = max(a.Due, e.T) // the arrow points at the promise that it won
 		}
 	}
+
 	t.promised = e.Term
 	t.begin(s)
 }
@@ -379,18 +399,22 @@ func (t *Tenures) readBroadcast(e *trace.Event) {
 	if info.Payload == 0 && run.IsRoutine(e.ID) {
 		return
 	}
+
 	if a := t.arrow(e.ID - 1); a.From == e.Node && a.Sent == e.T {
 		a.last, a.Due = e.ID, min(a.Due, e.Arrival())
 		return
 	}
+
 	if !slices.Contains(t.proposers, e.Node) {
 		t.proposers = append(t.proposers, e.Node)
 	}
+
 	label := wording.SentLabel(run, e.ID)
 	verb, _, _ := strings.Cut(label.Brief, " ")
 	a := &Arrow{From: e.Node, Sent: e.T, Due: e.Arrival(), Label: verb + " " + run.TermText(e.Term), Hue: t.hue(e.Node), first: e.ID, last: e.ID}
 	if label.Value.HasEntry {
-		a.Label, a.ValueHue = a.Label+" "+wording.EntryLabel(run, label.Value), run.EntryHue(label.Value)
+		a.Label += " " + wording.EntryLabel(run, label.Value)
+		a.ValueHue = run.EntryHue(label.Value)
 	}
 	t.Arrows = append(t.Arrows, a)
 }

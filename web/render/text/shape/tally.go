@@ -44,6 +44,7 @@ func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tall
 	latency := consensus.Duration(f.Run.Parameter(f.State, scenario.Latency, consensus.None, consensus.None))
 	f.linger = lingerLatencies * max(latency, consensus.Millisecond)
 	f.isBusy = f.Run.Parameter(f.State, scenario.Pace, consensus.None, consensus.None) > 0
+
 	switch {
 	case s.Quorums[0].Nodes.Len() > 0:
 		f.addNamed(s)
@@ -52,10 +53,12 @@ func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tall
 		f.hidesAnswers = s.HidesAnswers
 		f.found = Of(s.Run).tallies(f)
 	}
+
 	if len(f.found) > talliesMax {
 		f.found = slices.DeleteFunc(f.found, func(q Tally) bool { return q.IsFaded })
 	}
 	found := f.found[:min(len(f.found), talliesMax)]
+
 	for _, holder := range append(s.Pointer.Nodes.Members(), s.Selected.Node) {
 		if signer, statements := wording.Evidence(f.Run, f.Cursor, holder); signer != consensus.None {
 			found = slices.DeleteFunc(found, func(q Tally) bool { return !q.IsComplete && !q.IsRemark }) // a phone has no space for both
@@ -64,6 +67,7 @@ func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tall
 			break
 		}
 	}
+
 	if share := wording.ByzantineShare(f.Run, f.State); share != "" {
 		found = append(found, Tally{Nodes: view.ByzantineNodes(f.State), Text: share, IsRemark: true})
 	}
@@ -93,30 +97,40 @@ func (f *tallyFinder) add(whole Tally, sizes spec.Quorums, replies, text, value 
 	if whole.endsAt != 0 && f.State.T >= whole.endsAt {
 		return
 	}
+
 	for i, voters := range [...]consensus.NodeSet{sizes.Outgoing, sizes.Acceptors} {
 		q := whole
-		if q.Nodes = q.Nodes.Intersect(voters); q.Nodes.Len() == 0 && !sizes.IsJoint() {
+		q.Nodes = q.Nodes.Intersect(voters)
+		if q.Nodes.Len() == 0 && !sizes.IsJoint() {
 			continue
 		}
-		q.Replies, q.Voters = q.Replies.Intersect(voters), voters.Len()
+		q.Replies = q.Replies.Intersect(voters)
+		q.Voters = voters.Len()
 		if sizes.IsJoint() {
 			q.Needed = q.Voters/2 + 1
 		}
+
 		count := ""
 		if q.Needed > 0 {
 			count = f.Run.Lang.Count("scene.tally."+replies, q.Replies.Len(), "needed", strconv.Itoa(q.Needed))
 		}
+
+		// While a question is open, the number that is needed could give the answer away.
 		hidesThreshold := f.hidesAnswers && !q.IsComplete
 		if hidesThreshold || q.IsVoid {
 			count = withoutThreshold(count)
 		}
-		if q.Text = count; text != "" && !sizes.IsJoint() {
+		q.Text = count
+		if text != "" && !sizes.IsJoint() {
 			q.Text = f.Run.Lang.Get("scene.quorum."+text, append(args, "n", strconv.Itoa(q.Nodes.Len()), "all", strconv.Itoa(q.Voters),
 				"count", count, "value", f.shorten(value), "node", f.Run.Name(q.Owner))...)
 		}
+
 		if sizes.IsJoint() {
 			q.Text = f.Run.Lang.Get("scene.quorum."+[...]string{"old", "new"}[i], "quorum", q.Text)
-			q.IsComplete, q.Hue, q.Owner = q.Replies.Len() >= q.Needed, [...]int{0, whole.Hue}[i], consensus.None
+			q.IsComplete = q.Replies.Len() >= q.Needed
+			q.Hue = [...]int{0, whole.Hue}[i]
+			q.Owner = consensus.None
 		}
 		if hidesThreshold {
 			q.Needed = 0
@@ -149,6 +163,7 @@ func (f *tallyFinder) addElections(kind string, hasLeader bool) {
 	if Of(f.Run).Traits().VotesChange {
 		kind, wonText = "replies", "established"
 	}
+
 	// A leader that proposes at once still gets its election shown, until its first messages arrive.
 	hasProposed := slices.ContainsFunc(f.found, func(q Tally) bool { return q.Nodes.Has(won.Winner) })
 	isOutdated := !hasLeader || hasProposed && f.State.T >= won.T+f.linger/lingerLatencies
@@ -160,6 +175,7 @@ func (f *tallyFinder) addElections(kind string, hasLeader bool) {
 			f.add(q, sizes, kind, wonText, "")
 		}
 	}
+
 	candidates := f.State.NodesWhere(func(n *trace.Node) bool {
 		return n.Up && f.Run.Role(n.Role).CollectsVotes && !f.Run.Role(n.Role).IsLeader
 	}).Members()
@@ -174,6 +190,7 @@ func (f *tallyFinder) addElections(kind string, hasLeader bool) {
 		case role.ChangesVote:
 			kind = "votes"
 		}
+
 		sizes := f.Run.QuorumsOf(f.State, n.Members)
 		f.add(Tally{Nodes: n.Tally, Replies: n.Tally, Needed: sizes.ElectionSize, Owner: id, Hue: f.Run.NodeHue(f.Cursor, n)}, sizes, kind, "", "")
 	}
@@ -252,15 +269,19 @@ func (f *tallyFinder) visitLeaders(visit func(q Tally, i consensus.Index)) {
 // addHolders adds the nodes that have the same entry at an index as the owner of q.
 func (f *tallyFinder) addHolders(q Tally, i consensus.Index, replies, text string) {
 	leader := f.State.Node(q.Owner)
-	entry, sizes := leader.At(i), f.Run.QuorumsOf(f.State, leader.Members)
-	q.Nodes, q.Hue = view.NodesWithEntry(f.State, entry, i), f.Run.EntryHue(entry)
+	entry := leader.At(i)
+	sizes := f.Run.QuorumsOf(f.State, leader.Members)
+	q.Nodes = view.NodesWithEntry(f.State, entry, i)
+	q.Hue = f.Run.EntryHue(entry)
 	value := wording.EntryLabel(f.Run, entry)
 	if entry.Client == consensus.None && !f.Run.IsForged(entry) {
 		value = cmp.Or(wording.ChangeLabel(f.Run, entry, i), f.Run.Lang.Get("scene.quorum.change"))
 	}
+
 	// A plugin need not report its followers' progress.
 	if len(leader.Peers) > 0 || !f.Run.HasPlugin() {
-		q.Replies, q.Needed = f.Run.Acks(f.Cursor, leader, i), sizes.DecisionSize
+		q.Replies = f.Run.Acks(f.Cursor, leader, i)
+		q.Needed = sizes.DecisionSize
 		if f.IsTooOld(leader, i) && !f.hidesAnswers {
 			q.IsVoid, text = true, "too-old"
 		}
@@ -283,17 +304,20 @@ func (f *tallyFinder) addNamed(s *view.Scene) {
 				q.Hue = f.Run.EntryHue(log[i])
 			}
 		}
+
 		text := named.Kind
 		if named.Value == "" { // votes or promises
 			q.Replies, q.Needed, text = q.Nodes, f.sizes.ElectionSize, ""
 		}
 		f.add(q, spec.Quorums{Acceptors: f.sizes.Voters()}, named.Kind, text, named.Value)
 	}
+
 	if len(f.found) < 2 {
 		return
 	}
 	shared := f.found[0].Nodes.Intersect(f.found[1].Nodes)
-	honest, key := shared.Minus(view.ByzantineNodes(f.State)), "scene.overlap"
+	honest := shared.Minus(view.ByzantineNodes(f.State))
+	key := "scene.overlap"
 	switch {
 	case shared.Len() == 0:
 		key = "scene.overlap-none"
@@ -307,44 +331,56 @@ func (f *tallyFinder) addNamed(s *view.Scene) {
 }
 
 func (*log) OwnTally(m Moment, n *trace.Node) Tally {
-	run, role, traits := m.Run, m.Run.Role(n.Role), Of(m.Run).Traits()
+	run := m.Run
+	role := m.Run.Role(n.Role)
+	traits := Of(m.Run).Traits()
 	if !n.Up {
 		return Tally{}
 	}
+
 	sizes := run.QuorumsFor(m.State, n)
 	if awaited := n.Replicas[consensus.AwaitedReplicas]; awaited.Len() > 0 {
-		sizes.Acceptors, sizes.DecisionSize = awaited, max(sizes.DecisionSize, awaited.Len())
+		sizes.Acceptors = awaited
+		sizes.DecisionSize = max(sizes.DecisionSize, awaited.Len())
 	}
 	q := Tally{Replies: n.Tally, Needed: sizes.DecisionSize, Hue: run.NodeHue(m.Cursor, n)}
+
 	votes, acks := "votes", "acks"
 	if traits.HasPromises {
 		votes, acks = "promises", "acceptances"
 	} else if traits.HasCoordinators || traits.VotesChange {
 		votes = "replies"
 	}
+
 	kind, subject := acks, ""
 	switch {
 	case run.Index.StatementRule != 0:
 		b := run.ReceivedVotes(m.Cursor, n)
-		if q.Replies, kind = b.Prevotes, "prevotes"; b.Precommits.Len() > 0 {
+		q.Replies, kind = b.Prevotes, "prevotes"
+		if b.Precommits.Len() > 0 {
 			q.Replies, kind = b.Precommits, "precommits"
 		}
 		if q.Replies.Len() == 0 {
 			return Tally{}
 		}
-		if q.Hue, subject = run.ValueHue(b.Block), wording.EntryLabel(run, b.Block); b.IsNil {
+		q.Hue = run.ValueHue(b.Block)
+		subject = wording.EntryLabel(run, b.Block)
+		if b.IsNil {
 			subject = "nil"
 		}
 	case role.IsPreVote:
 		q.Needed, kind = sizes.ElectionSize, "pre-votes"
 	case role.ChangesVote:
-		q.Needed, kind, subject = sizes.ElectionSize, "votes", run.Name(n.Vote)
+		q.Needed, kind = sizes.ElectionSize, "votes"
+		subject = run.Name(n.Vote)
 	case role.CollectsVotes && !role.IsLeader:
 		q.Needed, kind = sizes.ElectionSize, votes
 	case role.CollectsVotes: // a proposer in its second phase
 	case role.IsLeader && (len(n.Peers) > 0 || !run.HasPlugin()):
 		i := min(n.Commit+1, n.LastIndex())
-		q.Replies, q.Hue, subject = run.Acks(m.Cursor, n, i), run.EntryHue(n.At(i)), wording.EntryLabelAt(run, n.At(i), i)
+		q.Replies = run.Acks(m.Cursor, n, i)
+		q.Hue = run.EntryHue(n.At(i))
+		subject = wording.EntryLabelAt(run, n.At(i), i)
 		if !n.At(i).HasEntry || i <= n.Commit && !sizes.CanDecide(q.Replies) { // an earlier leader decided it
 			return Tally{}
 		}
@@ -352,6 +388,7 @@ func (*log) OwnTally(m Moment, n *trace.Node) Tally {
 	default:
 		return Tally{}
 	}
+
 	voters := sizes.Acceptors
 	if sizes.IsJoint() { // the old half until it has a majority, and then the new one
 		if 2*q.Replies.Intersect(sizes.Outgoing).Len() <= sizes.Outgoing.Len() {
@@ -359,8 +396,11 @@ func (*log) OwnTally(m Moment, n *trace.Node) Tally {
 		}
 		q.Needed = voters.Len()/2 + 1
 	}
-	q.Replies, q.Voters = q.Replies.Intersect(voters), max(voters.Len(), q.Needed)
-	if q.Text = run.Lang.Count("scene.tally."+kind, q.Replies.Len(), "needed", strconv.Itoa(q.Needed)); q.IsVoid {
+	q.Replies = q.Replies.Intersect(voters)
+	q.Voters = max(voters.Len(), q.Needed)
+
+	q.Text = run.Lang.Count("scene.tally."+kind, q.Replies.Len(), "needed", strconv.Itoa(q.Needed))
+	if q.IsVoid {
 		q.Text = run.Lang.Get("scene.quorum.too-old", "value", subject, "count", withoutThreshold(q.Text))
 	} else if subject != "" {
 		q.Text += " · " + subject

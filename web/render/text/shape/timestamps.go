@@ -26,7 +26,8 @@ func (*timestamps) Activity(m Moment, n *trace.Node) string {
 
 // Fields adds the node's first hints to its registers.
 func (t *timestamps) Fields(m Moment, n *trace.Node) []consensus.Field {
-	fields, hints := t.registers.Fields(m, n), m.Run.Hints(m.Cursor.Events, n.ID)
+	fields := t.registers.Fields(m, n)
+	hints := m.Run.Hints(m.Cursor.Events, n.ID)
 	for i, h := range hints[:min(len(hints), fieldsMax)] {
 		value := m.Run.Lang.Get("register.row", "value", h.Value, "term", m.Run.TermText(h.Term))
 		fields = append(fields, consensus.Field{Name: wording.HintsText(m.Run, hints[i:i+1]), Value: value})
@@ -65,7 +66,9 @@ func (t *timestamps) tallies(f tallyFinder) []Tally {
 	if f.isBusy {
 		return nil
 	}
-	newest, holders := f.Run.NewestValue(f.Cursor.Events), f.Run.NewestValueHolders(f.Cursor.Events)
+
+	newest := f.Run.NewestValue(f.Cursor.Events)
+	holders := f.Run.NewestValueHolders(f.Cursor.Events)
 	for i := range f.State.Nodes {
 		n := &f.State.Nodes[i]
 		q := t.OwnTally(f.Moment, n)
@@ -73,12 +76,14 @@ func (t *timestamps) tallies(f tallyFinder) []Tally {
 		switch {
 		case q.Needed == 0:
 		case f.Run.Role(n.Role).IsLeader && n.Term == newest.Term:
-			q.Nodes, q.Hue = newest.Acceptors, f.Run.EntryHue(newest.Cell)
+			q.Nodes = newest.Acceptors
+			q.Hue = f.Run.EntryHue(newest.Cell)
 			f.add(q, f.sizes, "acks", "open", newest.Value)
 		default:
 			f.found = append(f.found, q)
 		}
 	}
+
 	if len(f.found) == 0 {
 		q := Tally{Nodes: holders, Hue: f.Run.EntryHue(newest.Cell), IsComplete: f.sizes.CanDecide(holders), IsFaded: f.hasMovedOn(newest.Cell)}
 		f.add(q, f.sizes, "", "have", newest.Value)
@@ -87,7 +92,8 @@ func (t *timestamps) tallies(f tallyFinder) []Tally {
 }
 
 func (*timestamps) DescribeDecision(m Moment, _ *view.Decision) string {
-	newest, holders := m.Run.NewestValue(m.Cursor.Events), m.Run.NewestValueHolders(m.Cursor.Events)
+	newest := m.Run.NewestValue(m.Cursor.Events)
+	holders := m.Run.NewestValueHolders(m.Cursor.Events)
 	if !newest.HasEntry {
 		return ""
 	}

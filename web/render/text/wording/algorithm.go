@@ -18,7 +18,8 @@ func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 	case term == 0 && (run.Protocol.TermFormat != spec.TermNumber || run.LacksRoles()), !run.Presenter.IsTerm(term):
 		return "", ""
 	case run.Protocol.TermFormat == spec.TermHeightRound:
-		height, round := int64(term/spec.RoundsPerHeight), int64(term%spec.RoundsPerHeight)
+		height := int64(term / spec.RoundsPerHeight)
+		round := int64(term % spec.RoundsPerHeight)
 		return run.TermWord() + " " + strconv.FormatInt(round, 10), run.Lang.Get("scene.height", "n", strconv.FormatInt(height, 10))
 	case run.Protocol.TermFormat == spec.TermTimestamp: // the word and a time would not fit into a node
 		time, coordinator, hasCoordinator := strings.Cut(run.TermText(term), ".")

@@ -33,10 +33,12 @@ func CommandText(run *view.Run, command string) string {
 
 // RequestText returns a command as its client would say it: "pay Bob 50" if Alice asks for "transfer alice bob 50".
 func RequestText(run *view.Run, client consensus.NodeID, command string) string {
-	c, words := run.Machine.Command(command), strings.Split(command, " ")
+	c := run.Machine.Command(command)
+	words := strings.Split(command, " ")
 	if c == nil || c.Own == "" || len(words) != len(c.Params)+1 || !strings.EqualFold(words[1], run.Name(client)) {
 		return CommandText(run, command)
 	}
+
 	var args []string
 	for i, word := range words[1:] {
 		args = append(args, c.Params[i].Name, Capitalize(word))

@@ -59,6 +59,7 @@ func FormatDuration(d consensus.Duration) string {
 			text += " " + strconv.FormatInt(sec%60, 10) + ThinSpace + "s"
 		}
 	}
+
 	if d < 0 {
 		return minusSign + text
 	}

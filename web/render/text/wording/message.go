@@ -48,6 +48,7 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 	if m == nil {
 		return label
 	}
+
 	sent := run.Event(int(m.SendEvent) - 1)
 	if original := run.Index.Message(sent.OriginalID()); sent.Kind == trace.Duplicate && original != nil {
 		sent = run.Event(int(original.SendEvent) - 1)
@@ -56,6 +57,7 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 	if strings.Contains(ballot, ".") && f.Flags&consensus.FlagNo == 0 {
 		label.Tag = ballot
 	}
+
 	switch {
 	case f.Kind == consensus.KindRequest:
 		label.Text = cmp.Or(RequestText(run, f.From, run.Command(f.From, m.Payload.Seq)), MessageName(run, f.Kind))
@@ -67,7 +69,8 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 		label.Text = MessageName(run, f.Kind)
 	case info.Payload == spec.PayloadVote:
 		candidate, last := run.Presenter.Vote(run, f.ID)
-		label.Candidate, label.Tag = candidate, run.Name(candidate)
+		label.Candidate = candidate
+		label.Tag = run.Name(candidate)
 		label.Text = run.Lang.Say(info.LabelWithValue, "value", label.Tag+" · "+last)
 		label.Brief = run.Lang.Say(info.LabelWithValue, "value", label.Tag)
 		return label
@@ -79,11 +82,13 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 		label.Brief = strings.Trim(run.Lang.Say(info.LabelWithValue, "ballot", ballot, "value", ""), " ·")
 		isUnchanged := f.Kind == sent.MessageKind() && f.Flags == sent.Flags
 		hasForgotten := lie == spec.Forget && info.Payload == spec.PayloadSlots
-		if label.Text = label.Brief; m.Payload.Count == 0 || !isUnchanged || hasForgotten {
+		label.Text = label.Brief
+		if m.Payload.Count == 0 || !isUnchanged || hasForgotten {
 			return label
 		}
 		return label.withValue(run, f, m, lie, ballot)
 	}
+
 	label.Brief = label.Text
 	if colon := strings.IndexAny(label.Text, ":："); colon > 0 && f.Kind != consensus.KindReply {
 		label.Brief = label.Text[:colon]
@@ -142,11 +147,15 @@ func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *tra
 		}
 		return run.Lang.Get("label.refusal")
 	}
+
 	if sent.Lie() == spec.Invent {
 		return consensus.Red
 	}
+
+	// EndEvent is the number of the response plus 1, and the Deliver event of the reply comes just before the response.
 	if request := run.Index.FindRequest(f.To, m.Payload.Seq); request != nil && request.EndEvent >= 2 {
-		delivery, response := run.Event(int(request.EndEvent)-2), run.Event(int(request.EndEvent)-1)
+		delivery := run.Event(int(request.EndEvent) - 2)
+		response := run.Event(int(request.EndEvent) - 1)
 		answer := run.Index.Message(delivery.ID)
 		wasAnswered := response.Kind == trace.Response && delivery.Kind == trace.Deliver && answer != nil
 		if wasAnswered && (answer == m || run.Event(int(answer.SendEvent)-1).MessageSize() == sent.MessageSize()) {

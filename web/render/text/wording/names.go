@@ -43,7 +43,8 @@ func NodeTier(run *view.Run, st *trace.State, id consensus.NodeID) string {
 	for i := range run.Protocol.Tiers {
 		nodes := run.Cluster().TierNodes(st, i)
 		if nodes.Has(id) && nodes.Len() < smallest {
-			name, smallest = run.Lang.Say(run.Protocol.Tiers[i].Name), nodes.Len()
+			name = run.Lang.Say(run.Protocol.Tiers[i].Name)
+			smallest = nodes.Len()
 		}
 		isDivided = isDivided || nodes.Len() < len(st.Nodes)
 	}

@@ -88,9 +88,11 @@ func FaultyScript(seed uint64) string {
 	r := consensus.Rand(seed)
 	nodes := 3 + int(r.Below(3))
 	node := func() string { return "n" + strconv.Itoa(1+int(r.Below(int64(nodes)))) }
+
 	var b strings.Builder
 	b.WriteString("nodes " + strconv.Itoa(nodes) + "\nclients 2\nseed " + strconv.FormatUint(seed, 10) +
 		"\nloss 5%\ncopies 5%\nreorder 10%\ntorn 50%\ndisk 1ms\npace 40/s\npatience 80ms\n")
+
 	down := map[string]bool{}
 	for at := int64(200); at < 2000; at += 20 + r.Below(60) {
 		b.WriteString("at " + strconv.FormatInt(at, 10) + "ms ")

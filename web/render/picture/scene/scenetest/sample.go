@@ -93,9 +93,12 @@ func (r *Sample) Send(t consensus.Time, from, to consensus.NodeID, kind consensu
 	e := trace.Event{T: t, Kind: trace.Send, Node: from, Peer: to, ID: r.serial, Sub: uint8(kind), Flags: flags, Term: consensus.Term(term), C: 40}
 	e.A, e.B = trace.Halves(int64(t + takes))
 	r.Add(e)
+
 	end := trace.Event{T: t + takes, Kind: trace.Deliver, Node: to, Peer: from, ID: e.ID, Sub: e.Sub, Flags: flags, Term: e.Term}
 	if lost != 0 {
-		end.T, end.Kind, end.Rule = t+takes/2, trace.Loss, consensus.RuleNumber(lost)
+		end.T = t + takes/2
+		end.Kind = trace.Loss
+		end.Rule = consensus.RuleNumber(lost)
 		if lost == trace.CauseDown {
 			end.T = t + takes
 		}
@@ -180,17 +183,20 @@ func (r *Sample) Elect(t consensus.Time, winner, term, nodes int) consensus.Time
 	r.Add(trace.Event{T: t, Kind: trace.TimerFire, Node: w})
 	r.Role(t, winner, Candidate, term)
 	r.Timer(t, winner, 220*ms)
+
 	tally := consensus.SetOf(w)
 	e := trace.Event{T: t, Kind: trace.Tally, Node: w}
 	e.SetNodeSet(tally)
 	r.Add(e)
 	r.Add(trace.Event{T: t, Kind: trace.Vote, Node: w, Peer: w, Term: consensus.Term(term)})
+
 	var back []consensus.Time
 	var who []consensus.NodeID
 	for i := 1; i <= nodes; i++ {
 		if i == winner {
 			continue
 		}
+
 		p := consensus.NodeID(i)
 		lost := trace.Cause(0)
 		if i == (winner+1)%nodes+1 && nodes > 3 {
@@ -200,9 +206,11 @@ func (r *Sample) Elect(t consensus.Time, winner, term, nodes int) consensus.Time
 		if lost != 0 {
 			continue
 		}
+
 		r.Add(trace.Event{T: at, Kind: trace.Term, Node: p, Term: consensus.Term(term)})
 		r.Add(trace.Event{T: at, Kind: trace.Vote, Node: p, Peer: w, Term: consensus.Term(term)})
 		r.Timer(at, i, consensus.Time(160+i*23)*ms)
+
 		flags := consensus.FlagReply | consensus.FlagYes
 		if i == winner%nodes+1 {
 			flags = consensus.FlagReply | consensus.FlagNo
@@ -212,6 +220,7 @@ func (r *Sample) Elect(t consensus.Time, winner, term, nodes int) consensus.Time
 			back, who = append(back, got), append(who, p)
 		}
 	}
+
 	for i, at := range back {
 		tally.Add(who[i])
 		e := trace.Event{T: at, Kind: trace.Tally, Node: w}
@@ -221,6 +230,7 @@ func (r *Sample) Elect(t consensus.Time, winner, term, nodes int) consensus.Time
 			t = at
 		}
 	}
+
 	r.Role(t, winner, Leader, term)
 	for i := 1; i <= nodes; i++ {
 		r.Add(trace.Event{T: t, Kind: trace.Leader, Node: consensus.NodeID(i), Peer: w})
@@ -238,22 +248,26 @@ func (r *Sample) Replicate(t consensus.Time, leader, term, nodes, index int, pay
 		flags = consensus.FlagPayload
 		r.Entry(t, leader, index, term, consensus.Client(1), uint32(index))
 	}
+
 	acks := 0
 	for i := 1; i <= nodes; i++ {
 		if i == leader {
 			continue
 		}
+
 		p := consensus.NodeID(i)
 		at := r.Send(t, l, p, AppendEntries, flags, term, jitter(r.serial), 0)
 		if payload {
 			r.Entry(at, i, index, term, consensus.Client(1), uint32(index))
 		}
 		r.Timer(at, i, consensus.Time(150+i*23)*ms)
+
 		at = r.Send(at, p, l, AppendEntriesReply, consensus.FlagReply|consensus.FlagYes, term, jitter(r.serial), 0)
 		if payload {
 			r.Progress(at, leader, i, index+1, index)
 		}
-		if acks++; acks == nodes/2 && payload {
+		acks++
+		if acks == nodes/2 && payload {
 			r.Commit(at, leader, index)
 		}
 		end = max(end, at)

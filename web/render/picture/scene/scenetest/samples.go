@@ -39,6 +39,7 @@ func election(n int) (*view.Run, consensus.Time) {
 func work(n, entries int) (*view.Run, consensus.Time) {
 	r := NewSample(n, 1)
 	t := r.Elect(160*ms, 2, 1, n)
+
 	keys := [...]string{"x", "y", "color", "total"}
 	var seen consensus.Time
 	for i := 1; i <= entries; i++ {
@@ -53,6 +54,7 @@ func work(n, entries int) (*view.Run, consensus.Time) {
 			r.Role(t+5*ms, 2, Follower, 1)
 			r.Role(t+20*ms, 2, Follower, 2)
 		}
+
 		r.Invoke(t, uint32(i), "set "+keys[i%4]+" "+strconv.Itoa(i*3))
 		at := r.Send(t, consensus.Client(1), consensus.NodeID(leader), consensus.KindRequest, consensus.FlagPayload, 0, 8*ms, 0)
 		t = r.Replicate(at, leader, term, n, i, true)
@@ -61,6 +63,7 @@ func work(n, entries int) (*view.Run, consensus.Time) {
 				r.Commit(t-9*ms, k, i-1)
 			}
 		}
+
 		r.Answer(r.Send(t, consensus.NodeID(leader), consensus.Client(1), consensus.KindReply, consensus.FlagReply|consensus.FlagYes, 0, 8*ms, 0), uint32(i), consensus.NodeID(leader))
 		seen = at + 14*ms
 		t += 6 * ms

@@ -116,6 +116,7 @@ func Simulate(t testing.TB, script string, length consensus.Time) *view.Run {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)
@@ -123,6 +124,7 @@ func Simulate(t testing.TB, script string, length consensus.Time) *view.Run {
 	if err := w.Schedule(s.Actions); err != nil {
 		t.Fatal(err)
 	}
+
 	run := new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), s.Setup, presenter.For)
 	texts := 0
@@ -194,6 +196,7 @@ func Check(t *testing.T, name string, list []display.Shape, w, h float64) {
 				t.Fatalf("%s at %v x %v: a shape with %v: %+v", name, w, h, v, s)
 			}
 		}
+
 		switch s.Op {
 		case display.OpCircle:
 			if s.Operands[2] < 0 {
@@ -211,13 +214,15 @@ func Check(t *testing.T, name string, list []display.Shape, w, h float64) {
 			if w < 300 || h < 250 || depth > 0 && !strings.Contains(name, "ring") {
 				continue // too small for text, or cut off by a clip
 			}
-			x, wide := s.Operands[0], display.TextWidth(s.Text, float64(s.Style.FontSize), s.Style.Mono)
+			x := s.Operands[0]
+			wide := display.TextWidth(s.Text, float64(s.Style.FontSize), s.Style.Mono)
 			x -= [...]float64{0, wide / 2, wide}[s.Style.Align]
 			if x < -2 || x+wide > w+2 || s.Operands[1] < 6 || s.Operands[1] > h {
 				t.Errorf("%s at %v x %v: label %q at %.0f,%.0f, %.0f wide, leaves the surface", name, w, h, s.Text, x, s.Operands[1], wide)
 			}
 		}
 	}
+
 	if depth != 0 {
 		t.Errorf("%s: %d clips or groups are left open", name, depth)
 	}
