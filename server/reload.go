@@ -65,11 +65,14 @@ func (l *Reloader) Update(ctx context.Context) error {
 	if digest == l.digest {
 		return nil
 	}
+
 	built, err := l.Build(ctx)
 	if err == nil {
 		l.site = built
 	}
-	l.err, l.digest, l.version = err, digest, time.Now().UnixNano()
+	l.err = err
+	l.digest = digest
+	l.version = time.Now().UnixNano()
 	return err
 }
 
@@ -102,16 +105,19 @@ func (l *Reloader) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// Only the author, on this machine, gets live reload. Otherwise students would poll, and cause builds.
 	from, _ := netip.ParseAddrPort(r.RemoteAddr)
 	isAuthor := from.Addr().IsLoopback() && r.Header.Get("X-Forwarded-For") == ""
-	isPoll, isPage := r.URL.Path == "/learn/version", strings.Contains(r.Header.Get("Accept"), "text/html")
+	isPoll := r.URL.Path == "/learn/version"
+	isPage := strings.Contains(r.Header.Get("Accept"), "text/html")
 	if isAuthor && (isPoll || isPage) { // the page "not found" does not poll
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // a build may be slow
 		if err := l.Update(context.WithoutCancel(r.Context())); err != nil {
 			fmt.Fprintln(l.Errors, err)
 		}
 	}
+
 	l.mu.Lock()
 	current, err, version := l.site, l.err, l.version
 	l.mu.Unlock()
+
 	switch {
 	case r.URL.Path == "/learn/reload.js":
 		w.Header().Set("Content-Type", "text/javascript")

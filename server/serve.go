@@ -35,6 +35,7 @@ func (c *Config) Serve(ctx context.Context, pages *site.Site, log *slog.Logger, 
 			return err
 		}
 	}
+
 	if c.DataDir != "" {
 		unlock, err := datadir.Lock(c.DataDir)
 		if err != nil {
@@ -42,11 +43,13 @@ func (c *Config) Serve(ctx context.Context, pages *site.Site, log *slog.Logger, 
 		}
 		defer unlock()
 	}
+
 	listener, err := listenAt(c.Addr, "-addr")
 	if err != nil {
 		return err
 	}
 	defer listener.Close()
+
 	shortLinks, linkBytes, err := c.openLinks(pages, log)
 	if err != nil {
 		return err
@@ -55,6 +58,7 @@ func (c *Config) Serve(ctx context.Context, pages *site.Site, log *slog.Logger, 
 	if err != nil {
 		return err
 	}
+
 	metrics := newMetricsHandler(rooms.WriteMetrics, linkBytes, log)
 	parts := append(c.ExtraParts, shortLinks, rooms, roomPages)
 	if strings.HasPrefix(c.MetricsAddr, "/") {
@@ -66,8 +70,10 @@ func (c *Config) Serve(ctx context.Context, pages *site.Site, log *slog.Logger, 
 		}
 		defer metricsListener.Close()
 	}
+
 	undoTuning := tuneRuntime(c.MemoryBytes)
 	defer undoTuning()
+
 	c.printAddresses(stdout, listener)
 	server := c.newPublicServer(belowPath(site.PathOf(c.SiteURL), metrics.instrument(site.Handler(files, parts...))), log)
 	return serveUntilDone(ctx, listener, server, log, rooms.Stop)

@@ -160,18 +160,21 @@ func normalizeArgs(root *cobra.Command, args []string) []string {
 	case strings.HasPrefix(args[0], "-"):
 		args = slices.Insert(args, 0, "serve")
 	}
+
 	c, _, _ := root.Find(args[:1]) // An unknown command gives root.
 	for i := 1; i < len(args) && args[i] != "--"; i++ {
 		text := strings.TrimLeft(args[i], "-")
 		if text == args[i] || text == "" {
 			continue
 		}
+
 		name, _, hasValue := strings.Cut(text, "=")
 		f, dashes := c.Flags().Lookup(name), "--"
 		if len(name) == 1 {
 			f, dashes = c.Flags().ShorthandLookup(name), "-"
 		}
 		args[i] = dashes + text
+
 		if takesValue := f != nil && f.NoOptDefVal == ""; takesValue && !hasValue {
 			i++
 		}

@@ -59,11 +59,13 @@ func readEngine(name string, part mitlab.Part) ([]byte, error) {
 		}
 		name = built
 	}
+
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))
 	}
 	defer f.Close()
+
 	if info, err := f.Stat(); err == nil && info.IsDir() {
 		content, err := mitlab.Build(name, cmp.Or(part, mitlab.Snapshots))
 		if err != nil {
@@ -71,9 +73,12 @@ func readEngine(name string, part mitlab.Part) ([]byte, error) {
 		}
 		return content, nil
 	}
+
 	if part != 0 {
 		return nil, errPartWithoutDirectory
 	}
+
+	// The extra byte lets the plugin package tell that the file is too large.
 	content, err := io.ReadAll(io.LimitReader(f, plugin.FileMax+1))
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))

@@ -85,6 +85,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	if err := o.Check(); err != nil {
 		return wrongUsage(err)
 	}
+
 	src, err := c.readOneSource(ctx)
 	if err != nil {
 		return err
@@ -92,6 +93,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	if err := src.checkReproducible(ctx); err != nil {
 		return err
 	}
+
 	o.applyLinkDefaults(src.look)
 	exported, err := export.Make(ctx, &src.recording.Script, src.endTime(), o.Options)
 	switch {
@@ -108,8 +110,12 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 	if o.From != "" { // the end of the link belongs to its own beginning
 		look.Until = ""
 	}
-	o.From, o.Theme, o.Lang = cmp.Or(o.From, look.T), cmp.Or(o.Theme, look.Theme), look.Lang
+
+	o.From = cmp.Or(o.From, look.T)
+	o.Theme = cmp.Or(o.Theme, look.Theme)
+	o.Lang = look.Lang
 	o.Detail = cmp.Or(o.Detail, look.Detail)
+
 	if o.IsSlide() {
 		o.View = cmp.Or(o.View, look.View)
 	}
@@ -118,6 +124,7 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 			o.View = v
 		}
 	}
+
 	isPicture := o.Format == "svg" || o.Format == "png"
 	canMove := o.Format == "svg" && o.From != ""
 	if !isPicture || canMove || o.View == "timeline" || scene.HasFlow(o.View) { // other pictures show only one moment

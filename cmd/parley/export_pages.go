@@ -35,17 +35,22 @@ func (o *exportOptions) exportPages(ctx context.Context, c *invocation) error {
 	if o.Width != 0 || o.Height != 0 {
 		return wrongUsage(errors.New("-width and -height apply only to images; a page fills its window"))
 	}
+
 	allowSeveral := o.dir != ""
 	args, err := c.sourceArgs(allowSeveral)
 	if err != nil {
 		return err
 	}
-	figures, names := make([]offline.Figure, len(args)), make([]string, len(args))
-	for i, arg := range args { // nothing is written if one of them is wrong
+
+	// All figures are made first, so that nothing is written if one of them is wrong.
+	figures := make([]offline.Figure, len(args))
+	names := make([]string, len(args))
+	for i, arg := range args {
 		if figures[i], names[i], err = o.figureOf(ctx, c, arg); err != nil {
 			return err
 		}
 	}
+
 	if o.dir == "" {
 		return printPage(c.stdout, &figures[0], names[0])
 	}
@@ -194,12 +199,15 @@ func addPageFiles(files map[string][]byte, figure *offline.Figure, name string) 
 // offlineFigure makes the figure that an exported page shows. The error is a sentence without a full stop.
 func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Figure, error) {
 	look := s.look
-	look.T, look.Until = cmp.Or(o.From, look.T), cmp.Or(o.Until, look.Until)
-	look.View, look.Theme = cmp.Or(o.View, look.View), cmp.Or(o.Theme, look.Theme)
+	look.T = cmp.Or(o.From, look.T)
+	look.Until = cmp.Or(o.Until, look.Until)
+	look.View = cmp.Or(o.View, look.View)
+	look.Theme = cmp.Or(o.Theme, look.Theme)
 	look, err := links.ParseLook(look.Query()) // encode and parse again, to validate the flags
 	if err != nil {
 		return offline.Figure{}, err
 	}
+
 	run, err := s.runForCurrentEngine()
 	if err != nil {
 		return offline.Figure{}, err

@@ -91,11 +91,13 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 	if o.format != "text" && o.format != "json" {
 		return s, fmt.Errorf("-format must be text or json, not %q", o.format)
 	}
+
 	var err error
 	if o.engineFile, err = chooseEngine(&s, cmp.Or(o.engine, o.engineOfRules()), o.part); err != nil {
 		return s, err
 	}
-	s.Machine, s.Nodes = cmp.Or(o.machine, usualMachine(&s)), o.nodes
+	s.Machine = cmp.Or(o.machine, usualMachine(&s))
+	s.Nodes = o.nodes
 	if err := o.applyRulesAndOptions(&s); err != nil {
 		return s, err
 	}
@@ -121,16 +123,19 @@ func (o *clusterOptions) applyRulesAndOptions(s *scenario.Setup) error {
 			}
 		}
 	}
+
 	config, err := catalog.Config(*s)
 	if err != nil {
 		return err
 	}
+
 	for text := range strings.FieldsFuncSeq(o.engineOptions, func(r rune) bool { return r == ',' }) {
 		name, value, ok := strings.Cut(text, "=")
 		if !ok {
 			return fmt.Errorf("-options: %q must have the form pre-vote=on or heartbeat=20ms", text)
 		}
-		option, p := scenario.Option{Name: strings.TrimSpace(name)}, config.Algorithm.Protocol
+		option := scenario.Option{Name: strings.TrimSpace(name)}
+		p := config.Algorithm.Protocol
 		if option.Value, err = scenario.ParseOptionOf(p, option.Name, value); err != nil {
 			return fmt.Errorf("-options: %w", err)
 		}
@@ -248,7 +253,8 @@ func (o *fuzzOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result fuz
 		result.Events += h.EventCount
 		result.UnknownRuns += h.UnknownRuns
 		if h.UnknownRuns > 0 {
-			result.Unknown, unknownScript = phrase.English(h.UnknownReason), h.UnknownScript
+			result.Unknown = phrase.English(h.UnknownReason)
+			unknownScript = h.UnknownScript
 		}
 		result.Recoveries += h.WorkingRuns
 		result.AllowedStalls += h.AllowedStalls
@@ -258,6 +264,7 @@ func (o *fuzzOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result fuz
 		}
 	}
 	result.OtherRuns = result.Runs - result.Recoveries - result.AllowedStalls
+
 	switch {
 	case best == nil && result.UnknownRuns > 0:
 		result.Script = unknownScript.StringFor(catalog.Known())
@@ -275,6 +282,7 @@ func (o *fuzzOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result fuz
 		}
 		result.finding, text, err = o.describeFinding(best.Script, best.Failure, best.IsStall(), fmt.Sprintf("random faults, by run %d", result.Runs))
 	}
+
 	if best == nil && result.OtherRuns < result.Runs {
 		text += fmt.Sprintf("\nRecovery after the faults:\n%8d  %s", result.Recoveries, recovery.Works)
 		if result.AllowedStalls > 0 {

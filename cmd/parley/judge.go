@@ -97,6 +97,7 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 	if err := o.setEngineFromArgs(c.flags); err != nil {
 		return wrongUsage(err)
 	}
+
 	showProgress := newProgressBar(c.stderr)
 	showProgress(0, "loading the implementation")
 	setup, err := o.setup()
@@ -104,11 +105,15 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return wrongUsage(err)
 	}
+
 	j, err := judge.New(setup)
 	if err != nil {
 		return err
 	}
+
+	// Before the part on persistence, a Raft stores nothing, so it cannot be expected to survive a crash.
 	j.PausesOnly = o.part != 0 && o.part < mitlab.Persistence
+
 	r := report.New(uint32(o.effort))
 	testLines := io.Discard
 	if o.format == "text" {
@@ -117,16 +122,19 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 	if err := o.completeReport(ctx, r, j, testLines, showProgress); err != nil {
 		return err
 	}
+
 	result, err := o.judgementOf(r)
 	if err != nil {
 		return err
 	}
+
 	if info, err := os.Stat(o.engine); err == nil && info.IsDir() && templates.Language(o.engine) == "" && j.Unimplemented != "" {
 		if missing := partOfTest(j.Unimplemented); missing <= cmp.Or(o.part, mitlab.Snapshots) {
 			result.Hint = fmt.Sprintf("Part %c (%s) seems to be missing. If you haven't written it yet, run the judge with -part %c.",
 				missing, j.Unimplemented, missing-1)
 		}
 	}
+
 	verdict := o.printJudgement(c.stdout, result)
 	switch {
 	case result.Interrupted && verdict == nil:
@@ -150,7 +158,8 @@ func partOfTest(id string) mitlab.Part {
 func (o *judgeOptions) skipLaterParts(tests []suite.Test) {
 	for i, t := range tests {
 		if needed := partOfTest(t.ID); o.part != 0 && needed > o.part {
-			tests[i].RunCount, tests[i].SkipReason = 0, fmt.Sprintf("it needs part %c", needed)
+			tests[i].RunCount = 0
+			tests[i].SkipReason = fmt.Sprintf("it needs part %c", needed)
 		}
 	}
 }
@@ -189,9 +198,13 @@ func (o *judgeOptions) completeReport(ctx context.Context, r *report.Report, j *
 		result suite.Examined
 		err    error
 	}
+
 	defer showProgress(0, "")
+
+	// The channel has room for every running task, so that none blocks forever after an early return.
 	outcomes := make(chan outcome, runtime.GOMAXPROCS(0))
 	runningTasks, printedTests := 0, 0
+
 	printTests := func(evenUnfinished bool) {
 		for _, t := range r.Tests[printedTests:] {
 			if verdict, _ := t.Verdict(); verdict == report.Open && !evenUnfinished {
@@ -202,6 +215,7 @@ func (o *judgeOptions) completeReport(ctx context.Context, r *report.Report, j *
 			printedTests++
 		}
 	}
+
 	for !r.Done() {
 		for runningTasks < cap(outcomes) {
 			task, ok := r.Next()
@@ -214,6 +228,7 @@ func (o *judgeOptions) completeReport(ctx context.Context, r *report.Report, j *
 				outcomes <- outcome{task, result, err}
 			}()
 		}
+
 		select {
 		case <-ctx.Done():
 			r.Stop()
@@ -228,6 +243,7 @@ func (o *judgeOptions) completeReport(ctx context.Context, r *report.Report, j *
 			r.Record(finished.task, finished.result)
 			printTests(false)
 		}
+
 		if done, total := r.Progress(); done < total {
 			showProgress(float64(done)/float64(total), "%d of %d runs", done, total)
 		} else {
@@ -259,6 +275,7 @@ func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 		}
 		result.Tests = append(result.Tests, test)
 	}
+
 	for _, f := range r.Bugs {
 		bug, err := o.describeBug(f)
 		if err != nil {
@@ -305,6 +322,7 @@ func (j *judgement) text() string {
 		fmt.Fprintf(&b, "\nBug %d: %s\nFound by: %s\n\n", i+1, f.Title, strings.Join(foundBy, ", "))
 		f.print(&b)
 	}
+
 	for _, t := range j.Tests {
 		if t.Link != "" {
 			fmt.Fprintf(&b, "\n%s: this run has no verdict.\n%s\n", t.Name, t.Link)
@@ -313,6 +331,7 @@ func (j *judgement) text() string {
 	if j.Hint != "" {
 		fmt.Fprintf(&b, "\n%s\n", j.Hint)
 	}
+
 	if j.Interrupted {
 		return b.String() + "\nInterrupted: these are the results so far, and failing runs may not be shortened yet."
 	}
@@ -329,7 +348,9 @@ func (j *judgement) text() string {
 func printTest(w io.Writer, t *report.Test) {
 	verdict, why := t.Verdict()
 	runs, reached, last := t.Tally()
-	label, remark := strings.ReplaceAll(string(verdict), "-", " "), cmp.Or(phrase.English(why), fmt.Sprintf("in %d runs", runs))
+	label := strings.ReplaceAll(string(verdict), "-", " ")
+	remark := cmp.Or(phrase.English(why), fmt.Sprintf("in %d runs", runs))
+
 	switch verdict {
 	case report.Holds:
 		label = "passed"

@@ -103,11 +103,13 @@ func (o *modelcheckOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return wrongUsage(err)
 	}
+
 	b := modelcheck.DefaultBounds(config.Algorithm.Protocol, o.statesMax)
 	boundByFlag := map[string]*int{"timeouts": &b.Timeouts, "requests": &b.Requests, "crashes": &b.Crashes, "operations": &b.Operations}
 	for name, n := range o.givenBounds {
 		*boundByFlag[name] = n
 	}
+
 	isDefaultCluster := setup.Engine == scenario.Defaults().Engine && setup.Nodes == modelcheckNodes && len(setup.Options) == 0
 	check := o.checkRisingBounds
 	if len(o.givenBounds) > 0 || len(setup.RulesOff) > 0 {
@@ -115,12 +117,14 @@ func (o *modelcheckOptions) run(ctx context.Context, c *invocation) error {
 	} else if isDefaultCluster {
 		check = o.checkElectionsSeparately
 	}
+
 	showProgress := newProgressBar(c.stderr)
 	result, err := check(ctx, setup, b, showProgress)
 	showProgress(0, "")
 	if err != nil {
 		return err
 	}
+
 	if err := o.printResult(c.stdout, result, result.text, result.Broke, !result.Safe && ctx.Err() == nil); err != nil {
 		return cmp.Or(o.openRun(ctx, c, result.Link), err)
 	}
@@ -179,15 +183,18 @@ func (o *modelcheckOptions) checkRisingBounds(
 			largest = result
 		}
 	}
+
 	if len(incomplete) == 0 {
 		return largest, nil
 	}
+
 	// An unsafe option may take all kinds of moves to violate an invariant, which even an incomplete check can find.
 	if len(setup.Options) > 0 && incomplete[len(incomplete)-1].Bounds != limits {
 		if result, err := o.checkBounds(ctx, setup, limits, showProgress); err != nil || result.Broke != "" {
 			return result, err
 		}
 	}
+
 	if !largest.Safe {
 		return incomplete[0], nil
 	}
@@ -205,17 +212,20 @@ func (o *modelcheckOptions) checkBounds(
 	if err != nil {
 		return result, wrongUsage(err)
 	}
+
 	for ctx.Err() == nil && !modelChecker.Done {
 		modelChecker.Run(1) // one state at a time, so that Ctrl-C stops it at once
 		states := modelChecker.StateCount
 		showProgress(float64(states)/float64(max(b.States, 1)), "%d of at most %d states", states, b.States)
 	}
+
 	result = modelcheckResult{
 		States: modelChecker.StateCount, Moves: modelChecker.MoveCount, Depth: modelChecker.Depth, All: modelChecker.VisitedAll(),
 		Bounds: modelChecker.Bounds, UnknownReason: phrase.English(modelChecker.UnknownReason()),
 		Omission: phrase.English(modelChecker.Omission()),
 	}
 	bounds := "\n" + phrase.English(modelChecker.DescribeBounds())
+
 	found, err := modelChecker.Counterexample()
 	if err != nil {
 		return result, err

@@ -86,6 +86,7 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	if o.format = cmp.Or(o.format, "text"); !slices.Contains(runFormats, o.format) {
 		return wrongUsage(fmt.Errorf("-format must be story, text, json, link or what-if, not %q", o.format))
 	}
+
 	script, err := o.buildScript(ctx, c)
 	if err != nil {
 		return err
@@ -93,6 +94,7 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	if o.open && script.Setup.Nodes > scenario.ShownNodesMax {
 		return wrongUsage(fmt.Errorf("-open: the page shows at most %d nodes", scenario.ShownNodesMax))
 	}
+
 	var link string
 	if o.open || o.format == "link" {
 		if link, err = linkOf(script); err != nil {
@@ -104,6 +106,7 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 			return wrongInput(err)
 		}
 	}
+
 	switch o.format {
 	case "link":
 		_, err = fmt.Fprintln(c.stdout, link)
@@ -112,6 +115,8 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	default:
 		err = o.printRun(ctx, c, script)
 	}
+
+	// The run is opened in spite of an error, because a violation is reported as one.
 	return cmp.Or(o.openRun(ctx, c, link), err)
 }
 
@@ -160,6 +165,7 @@ func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.S
 	if info, err := os.Stat(o.scriptFile); err == nil && info.IsDir() && c.flags.NArg() > 0 || strings.HasSuffix(o.scriptFile, ".wasm") {
 		return scenario.Script{}, wrongUsage(fmt.Errorf("expected a script; to run your implementation, use -engine %s", o.scriptFile))
 	}
+
 	if o.scriptFile == "" && o.engine == "" {
 		o.engine = o.engineOfRules()
 	}
@@ -171,6 +177,7 @@ func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.S
 			return scenario.Script{}, err
 		}
 	}
+
 	o.source = s
 	script := s.recording.Script
 	script.Duration = cmp.Or(s.endTime(), script.End())
@@ -201,6 +208,7 @@ func (o *runOptions) overrideScript(s *scenario.Script, given map[string]bool) (
 	if o.engineFile, err = chooseEngine(&s.Setup, o.engine, o.part); err != nil {
 		return err
 	}
+
 	if given["machine"] {
 		s.Setup.Machine = o.machine
 	} else if o.scriptFile == "" {
@@ -214,6 +222,7 @@ func (o *runOptions) overrideScript(s *scenario.Script, given map[string]bool) (
 	if given["seed"] {
 		s.Setup.Seed = o.seed
 	}
+
 	if given["for"] {
 		if s.Duration, err = scenario.ParseSpan(o.duration); err != nil {
 			return fmt.Errorf("-for: %w", err)
@@ -225,6 +234,7 @@ func (o *runOptions) overrideScript(s *scenario.Script, given map[string]bool) (
 			return fmt.Errorf("-for %s ends the run before its last action, %q", s.Duration, s.Actions[n-1])
 		}
 	}
+
 	if err := o.applyRulesAndOptions(&s.Setup); err != nil {
 		return err
 	}
@@ -252,9 +262,11 @@ func runAndPrint(
 	if err != nil {
 		return nil, wrongInput(err)
 	}
+
 	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.header(s))
+
 	monitor := verdict.NewMonitor(world)
 	var notes runNotes
 	var ending runEnding
@@ -273,6 +285,7 @@ func runAndPrint(
 			return nil, err
 		}
 	}
+
 	skipped := rerun.ListSkipped(world, notes.events, s.Duration, src.actionLines)
 	v := monitor.Probe()
 	if format == "text" {
@@ -282,10 +295,12 @@ func runAndPrint(
 	if err := out.Flush(); err != nil {
 		return nil, err
 	}
+
 	src.printWarnings(stderr, skipped)
 	if err := notes.print(world, stderr); err != nil {
 		return nil, err
 	}
+
 	incomplete = lab.CheckComplete(world, s.Duration)
 	if reachedEnd := !v.IsCutShort && world.Now() >= s.Duration; reachedEnd && incomplete != nil {
 		incomplete = wrongInput(incomplete) // An action never happened, which is the script's fault.
@@ -357,7 +372,8 @@ func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
 }
 
 func (p *textPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
-	w, summary := p.world, fmt.Sprint(v.CountViolations(), " violations")
+	w := p.world
+	summary := fmt.Sprint(v.CountViolations(), " violations")
 	if v.CountViolations() == 0 && describeUnknown(v) != "" {
 		summary = "verdict unknown"
 	}
@@ -367,6 +383,7 @@ func (p *textPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 	case recovery.Unknown:
 		summary += ", recovery unknown"
 	}
+
 	var text []byte
 	if fates := describeFates(writes, v.Confirmed); fates != "" {
 		text = fmt.Appendf(text, "# writes: %s\n", fates)
@@ -398,7 +415,8 @@ func (p jsonPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 		end.Unknown = phrase.English(v.Responses.Why)
 	}
 	if v.Probe.Outcome != recovery.Works {
-		end.Recovery, end.Reason = v.Probe.Name(), phrase.English(v.Probe.Why)
+		end.Recovery = v.Probe.Name()
+		end.Reason = phrase.English(v.Probe.Why)
 	}
 	return p.End(nil, end)
 }

@@ -38,6 +38,7 @@ func formatWhatIf(rows []replayed.Row) string {
 	columns := tabwriter.NewWriter(&grid, 0, 0, 3, ' ', 0)
 	headings := replayed.Headings()
 	fmt.Fprintln(columns, "\t"+strings.Join(headings[:], "\t"))
+
 	var notes []string
 	shown, folded := replayed.Arrange(rows)
 	for _, row := range shown {
@@ -47,6 +48,7 @@ func formatWhatIf(rows []replayed.Row) string {
 			label += " " + mark
 			notes = append(notes, mark+" "+strings.Join(row.Remarks, "\n    ")+"\n")
 		}
+
 		for i := range max(len(cells[0]), len(cells[1])) {
 			line := label
 			for _, cell := range cells {
@@ -59,10 +61,12 @@ func formatWhatIf(rows []replayed.Row) string {
 		}
 	}
 	columns.Flush()
+
 	text := replayed.Title() + "\n\n"
 	for line := range strings.Lines(grid.String()) {
 		text += strings.TrimRight(line, " \n") + "\n"
 	}
+
 	if len(folded) > 0 {
 		var labels []string
 		for _, row := range folded {

@@ -152,10 +152,14 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure string,
 	if err != nil {
 		return f, "", err
 	}
-	end, invariants := run.CursorAt(world.Now()), world.Protocol().Invariants
+
+	end := run.CursorAt(world.Now())
+	invariants := world.Protocol().Invariants
 	bug := judgedBug{Title: "The cluster stalls", Advice: "Liveness: once the faults end, the cluster must serve requests again."}
 	if i := slices.IndexFunc(invariants, func(inv spec.Invariant) bool { return inv.ID == failure }); i >= 0 {
-		f.Broke, bug.Title, bug.Advice = failure, "“"+invariants[i].Name+"” is violated", invariants[i].Name+": "+invariants[i].Description
+		f.Broke = failure
+		bug.Title = "“" + invariants[i].Name + "” is violated"
+		bug.Advice = invariants[i].Name + ": " + invariants[i].Description
 		for _, b := range run.Verdict(end).Broken {
 			if b.Invariant == i {
 				end = run.CursorAfter(b.Event + 1)
@@ -163,11 +167,13 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure string,
 		}
 	} else if !isStall {
 		f.Broke = phrase.English(failure)
-		bug.Title, bug.Advice = "The run fails: "+f.Broke, "The settings of this run do not allow that."
+		bug.Title = "The run fails: " + f.Broke
+		bug.Advice = "The settings of this run do not allow that."
 	}
 	if trap, ok := narrate.LastTrap(run, end.Events, consensus.None); ok {
 		bug.Output = trap.Report
 	}
+
 	script.Title = bug.Title
 	bug.Summary, script.Markers = tell(run, end)
 	if isStall {
@@ -176,7 +182,12 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure string,
 	if bug.Link, err = o.urlOf(script); err != nil {
 		return f, "", err
 	}
-	f.Actions, f.Summary, f.Script, f.Link = len(script.Actions), bug.Summary, script.StringFor(catalog.Known()), bug.Link
+
+	f.Actions = len(script.Actions)
+	f.Summary = bug.Summary
+	f.Script = script.StringFor(catalog.Known())
+	f.Link = bug.Link
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\nFound by: %s\n\n", bug.Title, foundBy)
 	bug.print(&b)

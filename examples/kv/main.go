@@ -60,7 +60,8 @@ func main() {
 	initialize := flag.Bool("init", false, "create the files of node -id, which must never have run, and exit")
 	child := flag.Bool("child", false, "exit when standard input is closed")
 	flag.Parse()
-	c.id, c.peers = consensus.NodeID(*id), strings.Split(*peers, ",")
+	c.id = consensus.NodeID(*id)
+	c.peers = strings.Split(*peers, ",")
 	log.SetFlags(0)
 
 	if *child {
@@ -71,6 +72,7 @@ func main() {
 			os.Exit(0)
 		}()
 	}
+
 	switch {
 	case flag.NArg() > 0:
 		log.Fatalf("unexpected argument %q; see -help", flag.Arg(0))

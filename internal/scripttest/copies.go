@@ -26,6 +26,7 @@ func LinkWithCopies(t testing.TB) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	act := func(a scenario.Action) {
 		a.At = h.Head().Now()
 		if err := h.Insert(a); err != nil {
@@ -33,6 +34,7 @@ func LinkWithCopies(t testing.TB) string {
 		}
 	}
 	wait := func(span consensus.Duration) { h.RunUntil(h.Head().Now()+span, 0) }
+
 	wait(consensus.Second)
 	text := "set x " + strings.Repeat("y", 900)
 	for range 10 { // the requests wait at the clients, and then in the log of the leader
@@ -40,6 +42,7 @@ func LinkWithCopies(t testing.TB) string {
 			act(scenario.Action{Kind: scenario.Request, Node: consensus.Client(i + 1), Text: text})
 		}
 	}
+
 	largest := trace.Event{}
 	for largest.MessageSize() < 20_000 && h.Head().Now() < 5*consensus.Second {
 		wait(consensus.Millisecond)
@@ -50,11 +53,13 @@ func LinkWithCopies(t testing.TB) string {
 			}
 		}
 	}
+
 	now := h.Head().Now()
 	script.Actions = slices.Clone(h.Actions())
 	for range 9400 {
 		script.Actions = append(script.Actions, scenario.Action{At: now, Kind: scenario.Copy, Message: largest.ID})
 	}
+
 	rec := replay.Recording{Epochs: c.Epochs(), Script: script, End: script.Duration, KnownDigits: 1}
 	rec.Checks = make([]trace.Digest, len(script.Actions))
 	code, err := rec.Link()

@@ -178,8 +178,10 @@ func (g generator) raftDisk() []byte {
 		mark                        record.Mark = 0xa5
 		recordEntry, recordSnapshot             = 2, 5
 	)
+
 	term := pick(g, 1, 3, raft.TermMax-1, raft.TermMax)
 	disk := raft.Disk{Term: term, Vote: pick[consensus.NodeID](g, consensus.None, 1, consensus.NodesMax)}.Encode()
+
 	snapshotIndex := pick[consensus.Index](g, 0, 0, 1, 7, 4000)
 	if snapshotIndex > 0 {
 		m := g.membership()
@@ -193,6 +195,7 @@ func (g generator) raftDisk() []byte {
 		}
 		disk = record.Close(append(mark.Open(disk, recordSnapshot, len(snapshot)), snapshot...), len(disk))
 	}
+
 	for i := range consensus.Index(g.IntN(4)) {
 		m := g.membership()
 		e := consensus.Entry{Term: term, Seq: consensus.SeqMembership, Command: m.Append(nil)}
@@ -220,11 +223,14 @@ func (g generator) paxosDisk() []byte {
 		round := pick[uint32](g, 1, 2, paxos.RoundMax-1, paxos.RoundMax)
 		return paxos.Ballot(round, pick[consensus.NodeID](g, consensus.None, 1, 2, consensus.NodesMax))
 	}
+
 	disk := paxos.Disk{Promised: pick(g, 0, ballot()), Slots: make([]paxos.Slot, pick(g, 0, 0, 3, paxos.AheadMax))}
 	if acceptors := g.membership().Voters; g.IntN(2) == 0 {
 		disk.Acceptors = acceptors
-		disk.Phase1, disk.Phase2 = 1+g.IntN(acceptors.Len()), 1+g.IntN(acceptors.Len())
+		disk.Phase1 = 1 + g.IntN(acceptors.Len())
+		disk.Phase2 = 1 + g.IntN(acceptors.Len())
 	}
+
 	for range 1 + g.IntN(4) {
 		value := pick(g, g.entry(ballot()), consensus.Entry{Term: ballot()})
 		disk.Slots = append(disk.Slots, paxos.Slot{

@@ -100,13 +100,16 @@ func (c *Coder) codeMap(v reflect.Value) {
 	if c.Reading && n > 0 {
 		v.Set(reflect.MakeMap(v.Type()))
 	}
+
 	var previousKey uint64
 	for i := 0; i < n && c.Problem == ""; i++ {
-		key, element := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		key := reflect.New(v.Type().Key()).Elem()
+		element := reflect.New(v.Type().Elem()).Elem()
 		if !c.Reading {
 			key.Set(keys[i])
 			element.Set(v.MapIndex(key))
 		}
+
 		c.codeValue(key)
 		c.codeValue(element)
 		if i > 0 && key.Uint() <= previousKey {

@@ -54,7 +54,8 @@ func AppendEffects(b []byte, fx *consensus.Effects) []byte {
 // DecodeEffects reads effects, which share their memory with b. They can need fifty times as much memory as b, so the
 // caller must bound the length of untrusted bytes. An error is a Malformed.
 func DecodeEffects(b []byte) (*consensus.Effects, error) {
-	c, fx := wire.Coder{In: b, Reading: true}, new(consensus.Effects)
+	c := wire.Coder{In: b, Reading: true}
+	fx := new(consensus.Effects)
 	codeEffects(&c, fx)
 	c.End()
 	if c.Problem != "" {

@@ -75,16 +75,20 @@ func (r *Room) Attachment(p Peer) []byte {
 	if c == nil {
 		return nil
 	}
+
 	a := r.attachmentOf(c)
 	if r.isRunning() && c.lastAttachment != nil && a.differsLittleFrom(c.lastAttachment) {
 		return nil
 	}
+
 	coder := wire.Coder{}
 	a.code(&coder)
 	if c.lastAttachment != nil && string(coder.Out) == c.encodedAttachment {
 		return nil
 	}
-	c.lastAttachment, c.encodedAttachment = &a, string(coder.Out)
+
+	c.lastAttachment = &a
+	c.encodedAttachment = string(coder.Out)
 	return coder.Out
 }
 
@@ -138,7 +142,9 @@ func (a *attachment) differsLittleFrom(old *attachment) bool {
 // the connection with CloseRestart, and the tab connects again. The relay restores the room at the time at which it stored
 // the record, reattaches all connections, and then calls Tick.
 func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
-	r.emptySince = now // the room was not empty until now, even if this connection cannot continue
+	// The room was not empty until now, even if this connection cannot continue.
+	r.emptySince = now
+
 	a := attachment{}
 	coder := wire.Coder{In: encoded, Reading: true}
 	a.code(&coder)
@@ -146,6 +152,7 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	if coder.Problem != "" || r.endedByOwner || r.connByPeer[p] != nil {
 		return false
 	}
+
 	if a.state == attachedBeforeHello {
 		// Connect would advance the clock, before the room knows whether members are connected.
 		r.addConn(&conn{peer: p, clientAddress: ClientAddress(a.clientAddress), lastReceivedAt: now, deadline: now + r.config.Limits.HelloTimeout})
@@ -157,19 +164,24 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 		})
 		return true
 	}
+
 	m := r.memberByNumber(a.memberNumber)
-	events, texts, actions := int(a.eventsSent), int(a.textsSent), int(a.actionsSent)
+	events := int(a.eventsSent)
+	texts := int(a.textsSent)
+	actions := int(a.actionsSent)
 	isAbsentMember := a.state == attachedMember && m != nil && m.conn == nil
 	hasSameTrace := r.isTracePrefix(a.runNumber, events, texts, actions)
 	if !isAbsentMember || !hasSameTrace {
 		return false
 	}
+
 	c := &conn{
 		peer: p, clientAddress: ClientAddress(a.clientAddress), lastReceivedAt: min(a.lastReceivedAt, now),
 		member: m, workerInstance: a.workerInstance,
 		eventsSent: events, textsSent: texts, actionsSent: actions,
 	}
 	r.addConn(c)
+
 	if r.unattended {
 		r.resumeAfterHibernation(now)
 	}

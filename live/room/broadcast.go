@@ -252,7 +252,9 @@ func (r *Room) isTracePrefix(runNumber uint32, events, texts, actions int) bool 
 
 // resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible.
 func (r *Room) resumeTrace(c *conn, h *frame.Hello) bool {
-	events, texts, actions := int(h.EventCount), int(h.TextCount), int(h.ActionCount)
+	events := int(h.EventCount)
+	texts := int(h.TextCount)
+	actions := int(h.ActionCount)
 	if texts == 0 || !r.isTracePrefix(h.RunNumber, events, texts, actions) {
 		return false
 	}

@@ -76,6 +76,7 @@ func (r *Room) handleFrame(now RealTime, c *conn, message []byte) {
 		r.closeConn(c, frame.CloseMalformed, err.Error())
 		return
 	}
+
 	hello, isHello := f.(*frame.Hello)
 	expectsHello := c.member == nil
 	if isHello != expectsHello || c.waitingHello != nil || c.knock != nil {
@@ -86,6 +87,7 @@ func (r *Room) handleFrame(now RealTime, c *conn, message []byte) {
 		r.handleHello(now, c, hello)
 		return
 	}
+
 	r.rejectSecondTab(c)
 	switch f := f.(type) {
 	case *frame.Done:
@@ -113,6 +115,7 @@ func (r *Room) handleFrame(now RealTime, c *conn, message []byte) {
 	default:
 		r.closeConn(c, frame.CloseMalformed, "a tab may not send this frame")
 	}
+
 	if err != nil {
 		r.refuse(c, request, err)
 	}

@@ -55,15 +55,19 @@ func (r *Room) disconnectMember(now RealTime, m *member, ending Ending) {
 	if ending == HungUp && wasAwake {
 		m.hungUpWorker, r.dirty = m.conn.workerInstance, true
 	}
+
 	m.conn, m.disconnectedAt = nil, now
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
+
+		// Phones fall asleep during a long pause, so such a member keeps the full time to answer; see answerDeadline.
 		if r.state == frame.Paused && slices.Contains(q.Present, m.number) {
 			q.Asleep = append(q.Asleep, m.number)
 			r.dirty = true
 		}
 		q.Present = slices.DeleteFunc(q.Present, func(number uint32) bool { return number == m.number })
 	}
+
 	r.stateChanged = true
 	for i := range r.seats {
 		s := &r.seats[i]
@@ -76,6 +80,7 @@ func (r *Room) disconnectMember(now RealTime, m *member, ending Ending) {
 	if ending == Closed {
 		r.handleClosedTab(m)
 	}
+
 	r.unattended = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
 	if r.unattended {
 		r.dirty = true

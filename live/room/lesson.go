@@ -71,7 +71,8 @@ func (r *Room) showLessonStep(step uint64, readingTime RealTime) error {
 	case step == uint64(questions.lessonStep):
 		questions.readingUntil = min(questions.readingUntil, r.now+readingTime)
 	case step > uint64(questions.lessonStep):
-		questions.lessonStep, questions.readingUntil = uint32(step), r.now+readingTime
+		questions.lessonStep = uint32(step)
+		questions.readingUntil = r.now + readingTime
 		r.setAnswerDeadline(0) // the time for answers begins after the reading
 		for i := range questions.list {
 			if q := &questions.list[i]; q.Kind == frame.QuestionFromLesson && uint64(q.Index) <= step {

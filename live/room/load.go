@@ -43,7 +43,10 @@ func (r *Room) loadRun(now RealTime, m *member, request frame.Load) error {
 	if err != nil {
 		return err
 	}
+
 	r.settlePendingOps(errors.New("the room has moved on to another run"))
+
+	// A run that continues with the same setup is another version of the present one, which is then not kept.
 	if !request.Continues || next.script.Setup.Text() != r.script.Setup.Text() {
 		r.archiveRun()
 	}
@@ -52,6 +55,7 @@ func (r *Room) loadRun(now RealTime, m *member, request frame.Load) error {
 			r.setHolder(s, nil)
 		}
 	}
+
 	next.awaitsAction = request.Continues && (r.state == frame.Playing || r.awaitsAction)
 	r.switchRun(next)
 	if request.Lesson != "" {
@@ -61,6 +65,7 @@ func (r *Room) loadRun(now RealTime, m *member, request frame.Load) error {
 		r.state, r.replayUntil, r.handsOver = frame.Paused, request.At, true
 		r.extendHorizon(request.At)
 	}
+
 	for _, m := range r.members {
 		r.setExcused(m, m.skipsQuestions)
 	}

@@ -282,10 +282,12 @@ func (r *Room) moveSeat(s *seat, op operation) {
 		r.handOver(s, op.newHolder)
 		return
 	}
+
 	restart, restartReason := s.crashedWithTab, frame.SeatMoved
 	if r.handsOver && s.tabClosed && op.newHolder != nil {
 		restartReason = frame.TabBack
 	}
+
 	if r.world.Up(s.node) {
 		reason := frame.SeatMoved
 		if s.engineLost {
@@ -297,6 +299,7 @@ func (r *Room) moveSeat(s *seat, op operation) {
 		}
 		restart = true
 	}
+
 	r.setHolder(s, op.newHolder)
 	if restart {
 		s.crashedWithTab = true // stays set if the restart fails because the run is full

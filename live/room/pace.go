@@ -133,7 +133,10 @@ func (r *Room) sleepTime() RealTime {
 }
 
 // resetTarget sets the target to the World's present time, so that the World does not try to make up for a delay.
-func (r *Room) resetTarget() { r.targetTime, r.skip = r.world.Now(), skip{} }
+func (r *Room) resetTarget() {
+	r.targetTime = r.world.Now()
+	r.skip = skip{}
+}
 
 // extendHorizon makes sure that the stored room is replayed at least up to t. So a restart never undoes what a member
 // has seen.

@@ -156,12 +156,14 @@ func (r *Room) makeRecord() *roomRecord {
 		QuestionMode: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,
 	}
+
 	if q.deadline != 0 && q.excusedDeadline != 0 {
 		rec.ExcusedTime = max(q.excusedDeadline-r.now, 1) // 0 would mean that the World has not waited for them
 	}
 	if r.isReading() {
 		rec.ReadingTime = max(q.readingUntil-r.now, 1) // 0 would mean that nobody reads
 	}
+
 	for _, m := range r.members {
 		stored := memberRecord{
 			Number: m.number, Name: m.name, TokenHash: m.tokenHash, Held: m.everHeldNodes,
@@ -173,6 +175,7 @@ func (r *Room) makeRecord() *roomRecord {
 		}
 		rec.Members = append(rec.Members, stored)
 	}
+
 	for i := range r.seats {
 		s := &r.seats[i]
 		rec.Seats = append(rec.Seats, seatRecord{

@@ -118,6 +118,7 @@ func (r *Room) controlTime(verb frame.Verb) error {
 	if r.state == frame.Over {
 		return errRunFull
 	}
+
 	r.stepping, r.awaitsAction = false, false
 	if verb == frame.Step || verb == frame.Play && r.state != frame.Paused {
 		r.closeQuestions()
@@ -128,6 +129,7 @@ func (r *Room) controlTime(verb frame.Verb) error {
 	if verb != frame.Pause {
 		r.endReading()
 	}
+
 	switch verb {
 	case frame.Play:
 		r.state = frame.Playing

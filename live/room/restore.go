@@ -111,6 +111,7 @@ func (r *Room) restoreMembers(rec *roomRecord) {
 func (r *Room) scheduleActions(rec *roomRecord) (indexes []int, err error) {
 	scripted, setup := r.script.Actions, r.script.Setup
 	setup.IncludeAddedNodes(scripted)
+
 	var plan []scenario.Action
 	for _, done := range rec.Actions {
 		a, err := scenario.ParseAction(done.Line, &setup)
@@ -118,12 +119,15 @@ func (r *Room) scheduleActions(rec *roomRecord) (indexes []int, err error) {
 			return nil, fmt.Errorf("read an action of the room: %w", err)
 		}
 		setup.IncludeAddedNodes([]scenario.Action{a})
+
 		// At the same moment, the actions of the script come first.
 		earlier := sort.Search(len(scripted), func(i int) bool { return scripted[i].At > a.At })
-		plan, scripted = append(plan, scripted[:earlier]...), scripted[earlier:]
+		plan = append(plan, scripted[:earlier]...)
+		scripted = scripted[earlier:]
 		indexes = append(indexes, len(plan))
 		plan = append(plan, a)
 	}
+
 	return indexes, r.world.Schedule(append(plan, scripted...))
 }
 

@@ -157,7 +157,8 @@ func (r *Room) limitConns(c *conn) {
 		r.closeConn(find(sameAddress, isOutside), closeTryAgainLater,
 			"there are too many connections from your network to this room: close some tabs, or try again later")
 	case len(r.conns) > r.config.Limits.connectionsMax():
-		outside, counts := slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return !isOutside(other) }), map[ClientAddress]int{}
+		outside := slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return !isOutside(other) })
+		counts := map[ClientAddress]int{}
 		for _, other := range outside {
 			counts[other.clientAddress]++
 		}

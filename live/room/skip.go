@@ -51,6 +51,7 @@ func (r *Room) planSkip() {
 	if pace, _ := r.quietStretch(); pace == 0 || !r.skipsIdle || now < r.skip.until || toBeats && now < r.busyUntil {
 		return
 	}
+
 	end := now
 	if r.world.InFlightCount() == 0 {
 		end, _ = r.world.NextStepTime()
@@ -58,20 +59,24 @@ func (r *Room) planSkip() {
 	if r.lesson == "" && r.restsUntil(end) {
 		return
 	}
+
 	if toBeats && now >= r.skip.nextSearch && r.world.HeldBytes() <= searchBytesMax {
 		var beat consensus.Time
 		beat, r.skip.nextSearch = r.findNextBeat()
 		end = max(end, beat)
 	}
 	end = r.clampToQuestion(end)
+
 	factor := max(1, float64(end-now)/float64(r.virtualSpan(classSkipTime)))
 	takes := RealTime(float64(classSkipTime)*(1+math.Log(factor))) - lingerTime
 	end -= r.virtualSpan(lingerTime)
 	if toBeats {
 		takes = min(skipTimeMin+skipSlowdown*RealTime(end-now), skipTimeMax)
 	}
+
 	if end-now > r.virtualSpan(takes) {
-		r.skip.until, r.skip.pace = end, uint64(float64(end-now)*float64(Second)/float64(takes))
+		r.skip.until = end
+		r.skip.pace = uint64(float64(end-now) * float64(Second) / float64(takes))
 	}
 }
 
@@ -127,7 +132,9 @@ func (r *Room) trackBeats(e *trace.Event) {
 	switch {
 	case r.isBeat(e):
 		linger := virtualAtPace(lingerTime, min(r.pace, PaceDefault)) // a fast run may be slowed down at any moment
-		r.lastBeat, r.busyUntil, r.skip = e.T, max(r.busyUntil, e.T+linger), skip{}
+		r.lastBeat = e.T
+		r.busyUntil = max(r.busyUntil, e.T+linger)
+		r.skip = skip{}
 	case e.Kind == trace.Send && e.T == r.lastBeat:
 		r.busyUntil = max(r.busyUntil, e.Arrival())
 	}

@@ -367,9 +367,12 @@ func (r *Room) sendAhead(now RealTime) {
 	if !slices.ContainsFunc(r.seats, hasIdleTab) {
 		return
 	}
+
+	// Work after until is not sent yet. The lookahead reaches further to find nextTabWork, so that the room wakes in time for it.
 	until := r.clampToQuestion(r.timeAfter(r.targetTime, sendAheadTime))
 	r.extendHorizon(until)
 	r.lookaheadBuffer = r.world.Lookahead(r.lookaheadBuffer[:0], r.clampToQuestion(r.timeAfter(until, sleepMax)))
+
 	for i := range r.lookaheadBuffer {
 		w := &r.lookaheadBuffer[i]
 		s := r.seat(w.Node)
@@ -388,6 +391,7 @@ func (r *Room) sendAhead(now RealTime) {
 			r.sendWork(now, s, w, workAhead)
 		}
 	}
+
 	clear(r.lookaheadBuffer)
 }
 

@@ -99,11 +99,14 @@ func (c *Cluster) Start(id consensus.NodeID, program string, args ...string) {
 		c.deleteTable(id.String())
 		delete(c.crashed, id)
 	}
+
 	output, err := os.OpenFile(c.Path(id, "output.txt"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	Must(c.t, err)
 	defer output.Close()
+
 	cmd := exec.Command(program, args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = c.Path(id, ""), output, output
+	cmd.Dir = c.Path(id, "")
+	cmd.Stdout, cmd.Stderr = output, output
 	Must(c.t, cmd.Start())
 	c.Up[id] = cmd
 }

@@ -18,6 +18,7 @@ func RandomFaults(r consensus.Rand, last consensus.NodeID, count int) (steps []s
 		node   consensus.NodeID
 		repair string
 	}
+
 	var active []fault
 	for count > 0 || len(active) > 0 {
 		if count == 0 || len(active) == 2 || len(active) == 1 && r.Below(3) == 0 {
@@ -26,13 +27,17 @@ func RandomFaults(r consensus.Rand, last consensus.NodeID, count int) (steps []s
 			steps = append(steps, repair)
 			continue
 		}
-		node, peer := consensus.NodeID(1+r.Below(int64(last))), consensus.NodeID(1+r.Below(int64(last)))
+
+		node := consensus.NodeID(1 + r.Below(int64(last)))
+		peer := consensus.NodeID(1 + r.Below(int64(last)))
 		if node == peer || len(active) == 1 && active[0].node == node {
 			continue
 		}
+
 		kind := faultKinds[r.Below(int64(len(faultKinds)))]
 		names := strings.NewReplacer("NODE", node.String(), "PEER", peer.String())
-		steps, active = append(steps, names.Replace(kind.fault)), append(active, fault{node, names.Replace(kind.repair)})
+		steps = append(steps, names.Replace(kind.fault))
+		active = append(active, fault{node, names.Replace(kind.repair)})
 		count--
 	}
 	return steps

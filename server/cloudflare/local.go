@@ -79,6 +79,7 @@ func Start(options Options) (*Local, error) {
 	if !isBuilt(options.Folder) {
 		return nil, ErrNotBuilt
 	}
+
 	dataFolder, err := filepath.Abs(options.DataFolder)
 	if err = errors.Join(err, os.MkdirAll(dataFolder, 0o755)); err != nil {
 		return nil, err
@@ -87,11 +88,14 @@ func Start(options Options) (*Local, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	local := &Local{logFile: log.Name(), exited: make(chan struct{})}
 	address := cmp.Or(options.Address, "127.0.0.1:0")
 	local.cmd = exec.Command("node", "local.mjs", "--address", address, "--data", dataFolder, "--until-eof")
 	local.cmd.Dir = options.Folder
 	local.cmd.Stderr = log
+
+	// Nothing is written to this pipe. With --until-eof, the Worker stops when it closes, and so cannot outlive this program.
 	if local.stdin, err = local.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
@@ -99,9 +103,11 @@ func Start(options Options) (*Local, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := local.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the Worker with node: %w", err)
 	}
+
 	urls := make(chan string, 1)
 	go local.watchProcess(output, log, urls)
 	select {

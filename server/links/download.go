@@ -119,6 +119,7 @@ func LessonFigure(readSiteFile offline.ReadFileFunc, nameAndStep string, look Lo
 	if !lessonStepPattern.MatchString(nameAndStep) {
 		return figure, fmt.Errorf("%q is not a lesson; write NAME or NAME/STEP, with letters, digits and hyphens in NAME", nameAndStep)
 	}
+
 	name, step, hasStep := strings.Cut(nameAndStep, "/")
 	figure = offline.Figure{ReadSiteFile: readSiteFile, HomeURL: homeURL, OwnFiles: map[string][]byte{}}
 	for _, lang := range texts.Codes() {
@@ -132,12 +133,14 @@ func LessonFigure(readSiteFile offline.ReadFileFunc, nameAndStep string, look Lo
 		if n, _ := strconv.Atoi(step); hasStep && (n < 1 || n > len(l.Steps)+1) { // the summary follows the last step
 			return figure, fmt.Errorf("the lesson %s has steps 1 to %d, not %s", name, len(l.Steps), step)
 		}
+
 		delete(files, lesson.NextFile) // the next lesson is not in the page
 		if homeURL == "" {
 			delete(files, lesson.ExitFile)
 			delete(files, lesson.TermsFile) // terms link to the site's glossary
 		}
 		figure.OwnFiles["/"+file+".txt"] = []byte(lesson.Bundle(files))
+
 		if lang == look.Lang || lang == texts.English && figure.Title == "" {
 			figure.Title = l.Text.Title
 			if figure.Placeholder, err = readSiteFile(strings.TrimSuffix(file, "."+texts.English) + ".svg"); err != nil {
@@ -145,14 +148,17 @@ func LessonFigure(readSiteFile offline.ReadFileFunc, nameAndStep string, look Lo
 			}
 		}
 	}
+
 	figure.Narrow.SVG, figure.Wide.SVG = figure.Placeholder, figure.Placeholder
 	_, _ = fmt.Sscan(scene.LessonHeights, &figure.Narrow.Height, &figure.Wide.Height) // a constant with two numbers
+
 	query := look.Query()
 	query.Set("lesson", nameAndStep)
 	siteLinks := `<base target="_blank">` // the site refuses to be shown in an article's iframe
 	if homeURL == "" {
 		siteLinks = `<style>.course a, #card-all, #card-link[href^="./"] { display: none !important; }</style>`
 	}
+
 	page, err := readEmbedPage(readSiteFile)
 	title := html.EscapeString(figure.Title)
 	figure.Page = page.Fill(title+" – Parley", "\n"+metaTag("parley-look", query.Encode())+siteLinks, title, "learn/"+nameAndStep, "data:,", title)

@@ -78,6 +78,7 @@ func New(c Config) (*Handler, error) {
 	if c.ClientOf == nil {
 		c.ClientOf = client.ByConnection
 	}
+
 	h := &Handler{config: c, recordingPost: respond.Post{
 		BytesMax: RecordingBytesMax, Throttle: client.ForRequests(c.CreateLimit, c.ClientOf),
 		WrongMethod:   "POST a recording to this URL to get a short link.",
@@ -89,6 +90,7 @@ func New(c Config) (*Handler, error) {
 		EmptyBody:      "The request contains no recording. Send its text or its link.",
 		TooOften:       "You have created too many short links. Try again in {1} seconds, or use the full link.",
 	}}
+
 	if c.Read == nil {
 		h.config.Read = Read
 		h.config.FindScenario = FindScenario
@@ -97,10 +99,12 @@ func New(c Config) (*Handler, error) {
 		h.config.PlaceholderSVG = sync.OnceValue(poster.PlaceholderSVG)
 	}
 	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.ReadSiteFile, Page: c.EmbedHTML}).Programs)
+
 	err := h.recordingPost.TrustOrigins(c.Origins)
 	if err != nil {
 		return nil, err
 	}
+
 	if h.playgroundTemplate, err = respond.ParsePage("the playground", c.PlaygroundHTML, pageSlots...); err != nil {
 		return nil, err
 	}
@@ -143,6 +147,7 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) (id string,
 	if origin := r.Header.Get("Origin"); slices.Contains(h.config.Origins, origin) {
 		w.Header().Set("Access-Control-Allow-Origin", origin)
 	}
+
 	if h.config.Store == nil {
 		return "", respond.Refuse(http.StatusServiceUnavailable,
 			"Short links are disabled, because this server was started without -data. The full link works everywhere.")
@@ -150,6 +155,7 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) (id string,
 	if h.config.ReadOnly {
 		return "", respond.Refuse(http.StatusForbidden, "This server creates no new short links. The full link works everywhere.")
 	}
+
 	text, err := h.recordingPost.Read(w, r)
 	if err != nil {
 		return "", err
@@ -163,6 +169,7 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) (id string,
 			"This recording's link has {1} characters, and short links are limited to {2}. Save it as a file.",
 			len(run.Link), RecordingBytesMax))
 	}
+
 	id, err = Save(r.Context(), h.config.Store, []byte(run.Link), h.config.ClientOf(r))
 	switch {
 	case errors.Is(err, ErrRemoved):
@@ -175,6 +182,7 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) (id string,
 		return "", respond.Refuse(http.StatusInternalServerError,
 			"The server failed to store the link. The full link works everywhere.")
 	}
+
 	address := h.config.Address.OriginOf(r) + "/s/" + id
 	w.Header().Set("Location", address)
 	respond.Send(w, r, http.StatusCreated, respond.MustJSON(struct {

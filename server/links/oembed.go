@@ -45,6 +45,7 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	if format := query.Get("format"); format != "" && format != "json" { // section 2.3.2
 		return respond.Refuse(http.StatusNotImplemented, "This oEmbed endpoint supports only JSON (format=json).")
 	}
+
 	width, err := boundedSize(query, "maxwidth", embedWidth)
 	if err != nil {
 		return err
@@ -53,6 +54,7 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	origin := h.config.Address.OriginOf(r)
 	address, err := parseSiteAddress(query.Get("url"), origin)
 	if err != nil {
@@ -62,6 +64,7 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return respond.Refuse(http.StatusNotFound, phrase.Of(err))
 	}
+
 	embedded, err := h.embeddingOf(r, address, look)
 	if err != nil {
 		return err
@@ -70,6 +73,7 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	if run.needsEngineFile() {
 		return respond.Refuse(http.StatusNotFound, phrase.Format("This run cannot be embedded: {1}.", errNoFigure))
 	}
+
 	height := min(heightMax, poster.FigureHeight(&run.Script, look.WithScenarioView(&run).View, look.Mode == "play", width))
 	respond.AllowAnyOrigin(w.Header())
 	document := respond.MustJSON(embedded.toRichResponse(origin, run.Title, width, height))

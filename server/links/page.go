@@ -98,6 +98,7 @@ func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+
 	id := r.URL.Query().Get("s")
 	if lesson := lessonStepPattern.FindStringSubmatch(r.URL.Query().Get("lesson")); lesson != nil && id == "" && lesson[0] != "practice" {
 		nameAndStep, name := lesson[0], lesson[1]
@@ -108,13 +109,16 @@ func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 	if id == "" {
 		return h.sendResponse(w, r, respond.HTML, h.embedTemplate.Fill(), "no-cache")
 	}
+
 	run, err := h.findRun(r, id)
 	if err != nil {
 		return err
 	}
 	run = run.translated(look.Lang)
+
 	defaults := Look{}.WithScenarioView(&run).Query().Encode()
-	playgroundURL, posterURL := withQuery("s/"+id, look.Query()), withQuery("s/"+id+".svg", look.Query())
+	playgroundURL := withQuery("s/"+id, look.Query())
+	posterURL := withQuery("s/"+id+".svg", look.Query())
 	page := run.fillEmbedPage(h.embedTemplate, metaTag("parley-preview", "s/"+id), defaults, playgroundURL, posterURL)
 	return h.sendResponse(w, r, respond.HTML, page, "no-cache")
 }

@@ -63,6 +63,7 @@ func (h *Handler) drawPicture(r *http.Request, key, id, extension string, look L
 			picture = cached
 			return
 		}
+
 		switch {
 		case extension == "png":
 			picture.data, err = h.config.DrawCard(ctx, run, look)
@@ -73,6 +74,7 @@ func (h *Handler) drawPicture(r *http.Request, key, id, extension string, look L
 		default:
 			picture.data, err = h.config.DrawPoster(ctx, run, look)
 		}
+
 		if ctx.Err() != nil {
 			picture.expires = time.Now().Add(timedOutPictureLifetime)
 		}
@@ -80,9 +82,11 @@ func (h *Handler) drawPicture(r *http.Request, key, id, extension string, look L
 			h.pictures.put(key, picture)
 		}
 	})
+
 	if cached, ok := h.pictures.get(key); ok {
 		return cached, nil
 	}
+
 	var lookErr *poster.OptionsError
 	switch {
 	case refusal != nil:

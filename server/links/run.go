@@ -181,11 +181,13 @@ func recordingJSON(rec *replay.Recording, title, link string) []byte {
 		Time    int64  `json:"time"`
 		Caption string `json:"caption"`
 	}
+
 	s := &rec.Script
 	markers := make([]marker, len(s.Markers))
 	for i, m := range s.Markers {
 		markers[i] = marker{int64(m.At), texts.Plain(m.Caption)}
 	}
+
 	return respond.MustJSON(struct {
 		Format  int      `json:"format"`
 		Title   string   `json:"title"`

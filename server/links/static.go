@@ -25,6 +25,7 @@ func StaticFiles(ctx context.Context, names []string, read func(name string) []b
 	if err != nil {
 		return nil, err
 	}
+
 	files := map[string][]byte{"poster.svg": poster.PlaceholderSVG()}
 	for _, scenario := range library.All() {
 		name := "s/" + scenario.Name
@@ -37,6 +38,7 @@ func StaticFiles(ctx context.Context, names []string, read func(name string) []b
 			return nil, fmt.Errorf("draw %s: %w", name, err)
 		}
 	}
+
 	for _, name := range names {
 		if path.Ext(name) != ".html" {
 			continue
@@ -46,6 +48,8 @@ func StaticFiles(ctx context.Context, names []string, read func(name string) []b
 			run, _ := FindScenario(m[1])
 			query, _ := url.ParseQuery(html.UnescapeString(m[2]))
 			look, err := ParseLook(query)
+
+			// A file server ignores the query, so each look needs a file name of its own.
 			picture := "s/" + m[1] + "." + longestID([]byte(m[2]))[:idLengthMin] + ".svg"
 			if err == nil {
 				files[picture], err = drawPoster(ctx, run, look)
@@ -53,6 +57,7 @@ func StaticFiles(ctx context.Context, names []string, read func(name string) []b
 			if err != nil {
 				return nil, fmt.Errorf("draw %s for %s: %w", m[0], name, err)
 			}
+
 			page = strings.ReplaceAll(page, m[0], `"/`+picture+`"`)
 			files[name] = []byte(page)
 		}

@@ -251,6 +251,7 @@ func (c *conn) readLoop() room.Ending {
 	timeout := c.relay.config.Limits.IdleTimeout
 	idleTimer := c.abortAfter(timeout, room.CloseIdle)
 	defer idleTimer.Stop()
+
 	for {
 		kind, data, err := c.ws.Read(context.Background())
 		switch ending := room.EndingOf(int(websocket.CloseStatus(err))); {
@@ -265,10 +266,12 @@ func (c *conn) readLoop() room.Ending {
 		case err != nil:
 			return ending
 		}
+
 		idleTimer.Reset(timeout)
 		c.tcp.creditMessage(len(data))
 		c.relay.metrics.framesIn.Inc()
 		c.relay.metrics.bytesIn.Add(len(data))
+
 		switch {
 		case kind == websocket.MessageBinary:
 			c.runner.postEvent(connEvent{kind: eventFrame, conn: c, data: data})

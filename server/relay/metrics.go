@@ -31,6 +31,7 @@ func newRelayMetrics(r *Relay) *relayMetrics {
 			return sum
 		})
 	}
+
 	addSumGauge("parley_rooms_kept", func(*roomEntry) int { return 1 })
 	addSumGauge("parley_rooms_awake", func(e *roomEntry) int {
 		if e.runner == nil {
@@ -41,6 +42,7 @@ func newRelayMetrics(r *Relay) *relayMetrics {
 	addSumGauge("parley_rooms_memory_bytes", func(e *roomEntry) int { return e.memoryBytes })
 	addSumGauge("parley_connections", func(e *roomEntry) int { return e.connCount })
 	addSumGauge("parley_events", func(e *roomEntry) int { return e.Events })
+
 	storeBuckets := metrics.ExponentialBuckets(0.0005, 2, 14) // from 0.5 ms to about 4 s
 	return &relayMetrics{
 		set:           set,

@@ -39,9 +39,11 @@ func (r *Relay) Create(ctx context.Context, clientAddress, site, script string) 
 			err = errors.New("cannot create the World")
 		}
 	}()
+
 	if err := r.CheckHealth(); err != nil {
 		return created, err
 	}
+
 	created = roomhttp.Created{ID: r.newRoomID(), Token: room.NewToken()}
 	if err := r.creating.Acquire(ctx, 1); err != nil {
 		return created, err
@@ -51,16 +53,20 @@ func (r *Relay) Create(ctx context.Context, clientAddress, site, script string) 
 	if err != nil {
 		return created, &roomhttp.ScriptError{Err: err}
 	}
+
 	e := &roomEntry{
 		id:      created.ID,
 		summary: summary{About: logic.About(), Creator: limit.ClientOf(clientAddress), Site: site, Saved: r.now()},
 	}
+
+	// The limits are checked only now, because admitRoom may remove another room. A bad script must not cause that.
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err := r.admitRoom(e.Creator); err != nil {
 		r.config.Log.Warn("cannot create room", "client", clientAddress, "why", err)
 		return created, err
 	}
+
 	r.addRoom(e)
 	r.startRunner(e, logic)
 	r.metrics.roomsCreated.Inc()

@@ -169,10 +169,12 @@ func (r *runner) restore() *room.Closure {
 	config.OnReplayFailed = func(err error) {
 		r.log(slog.LevelWarn, "cannot replay the room's run: it begins again", "error", err)
 	}
+
 	r.unchargedEffort = r.entry.recordBytes / storedBytesPerEffort
 	if !config.OnRestoreProgress(0, 0) { // counts the record before it is read
 		return r.handleRestoreError(nil)
 	}
+
 	stored, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
 		r.logic, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
@@ -181,6 +183,7 @@ func (r *runner) restore() *room.Closure {
 	if err != nil {
 		return r.handleRestoreError(err)
 	}
+
 	r.reportMemory(r.logic.Stats().MemoryBytes)
 	r.wasEntered, r.wasStored = true, true
 	r.chargedEffort = min(r.chargedEffort, r.logic.Effort())
@@ -292,7 +295,9 @@ func (r *runner) hasSockets() bool {
 
 // runLogic runs the room logic for one time slice. It handles firstEvent, if any, then pending events, then a due tick.
 func (r *runner) runLogic(firstEvent *connEvent) {
-	effortLimit, deadline := r.logic.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
+	effortLimit := r.logic.Effort() + room.SliceEffort
+	deadline := r.relay.now() + room.SliceTime
+
 	if firstEvent != nil {
 		r.handleEvent(*firstEvent)
 	}
@@ -304,6 +309,7 @@ func (r *runner) runLogic(firstEvent *connEvent) {
 			break
 		}
 	}
+
 	if at, ok := r.logic.NextTickTime(); ok && at <= r.relay.now() {
 		r.logic.Tick(r.relay.now())
 	}
@@ -419,12 +425,14 @@ func (r *runner) save(record []byte) error {
 	if record == nil {
 		return nil
 	}
+
 	defer r.relay.metrics.storeDuration.UpdateDuration(time.Now())
 	now, stats := r.relay.now(), r.logic.Stats()
 	s := summary{
 		About: r.logic.About(), Creator: r.entry.Creator, Site: r.entry.Site, Events: stats.Events, Saved: now, Expires: now + stats.Retention,
 		Disposable: stats.Disposable,
 	}
+
 	writes, err := 1, r.relay.writeRoom(r.entry.id, s, record)
 	if err == nil && stats.AccessChanges != r.accessChanges {
 		// If a file is damaged, the store returns the previous version. That must not undo a lock or a removal.
@@ -434,16 +442,19 @@ func (r *runner) save(record []byte) error {
 		r.log(slog.LevelError, "cannot store room", "error", err)
 		return err
 	}
+
 	r.wasStored, r.accessChanges = true, stats.AccessChanges
 	r.relay.spendEffort(r.entry.Creator, writes*(writeEffort+len(record)/storedBytesPerEffort))
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
 		r.memoryStoreBytes = len(record)
 	}
+
 	r.relay.mu.Lock()
 	defer r.relay.mu.Unlock()
 	e := r.entry
 	e.About, e.Events, e.Saved, e.Expires = s.About, s.Events, s.Saved, s.Expires
-	e.Disposable, e.recordBytes = s.Disposable, len(record)
+	e.Disposable = s.Disposable
+	e.recordBytes = len(record)
 	return nil
 }
 

@@ -31,12 +31,15 @@ func (h *Handler) checkCreateKey(w http.ResponseWriter, r *http.Request) error {
 	if h.config.CreateKey == "" {
 		return nil
 	}
+
 	given, err := url.PathUnescape(r.Header.Get(CreateKeyHeader))
 	// Comparing hashes hides the length of the key, too. The page trims what is typed, and a secret often ends in a newline.
-	got, want := sha256.Sum256([]byte(given)), sha256.Sum256([]byte(strings.TrimSpace(h.config.CreateKey)))
+	got := sha256.Sum256([]byte(given))
+	want := sha256.Sum256([]byte(strings.TrimSpace(h.config.CreateKey)))
 	if err == nil && given != "" && subtle.ConstantTimeCompare(got[:], want[:]) == 1 {
 		return nil
 	}
+
 	w.Header().Set("WWW-Authenticate", CreateKeyHeader)
 	if r.Header.Get(CreateKeyHeader) == "" {
 		return respond.Refuse(http.StatusUnauthorized, "You need a key to create rooms on this server. Ask the person who runs it.")

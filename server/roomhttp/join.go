@@ -51,12 +51,15 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 		h.serveCodeForm(w, r, http.StatusOK, "Type the six letters that your teacher shows.")
 		return nil
 	}
+
 	code := frame.ParseCode(typed)
 	if code == "" {
 		h.serveCodeForm(w, r, http.StatusNotFound,
 			"This is not a room code. A code has six letters, with no vowels, digits, L or Q.")
 		return nil
 	}
+
+	// Only wrong guesses count toward the limit: a code that leads to a room is refunded.
 	if wait := client.ForRequests(h.config.GuessLimit, h.config.Client)(r); wait > 0 {
 		return respond.TooOften(wait, "Too many codes were tried. Scan the QR code, or try again in {1} seconds.")
 	}
@@ -64,6 +67,7 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 	if err == nil && h.config.GuessLimit != nil {
 		h.config.GuessLimit.Refund(h.config.Client(r))
 	}
+
 	switch {
 	case errors.Is(err, ErrNotFound):
 		h.serveCodeForm(w, r, http.StatusNotFound, "No room has this code. Check it against the code that your teacher shows.")

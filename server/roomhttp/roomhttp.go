@@ -138,6 +138,9 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 			return nil
 		}
 	}
+
+	// Read applies the rate limit, so it comes before the key. A client without tries left cannot tell the right key
+	// from a wrong one.
 	script, err := h.scriptPost.Read(w, r)
 	if err != nil {
 		return err
@@ -145,6 +148,7 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkCreateKey(w, r); err != nil {
 		return err
 	}
+
 	site := r.URL.Query().Get("site")
 	if !h.isAllowedSite(site) {
 		site = ""
@@ -153,6 +157,7 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return creationRefusal(err)
 	}
+
 	address := h.config.Address.OriginOf(r) + "/r/" + created.ID
 	w.Header().Set("Location", address)
 	respond.Send(w, r, http.StatusCreated, respond.MustJSON(struct {

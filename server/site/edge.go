@@ -20,6 +20,7 @@ func EdgeHeaders(names []string) (string, error) {
 	const addHeaders, replaceHeaders = false, true
 	var b strings.Builder
 	b.WriteString("# Generated from server/site/headers.go.\n")
+
 	ruleCount := 0
 	addRule := func(pattern string, headers []header, replace bool) {
 		ruleCount++
@@ -31,9 +32,11 @@ func EdgeHeaders(names []string) (string, error) {
 			b.WriteString("  " + h.name + ": " + h.value + "\n")
 		}
 	}
+
 	common := headersOf("index.html")
 	addRule("/*", append(slices.Clone(securityHeaders), common...), addHeaders)
 	addRule("/"+assetsFolder+"*", headersOf(assetsFolder), replaceHeaders)
+
 	specialHeaders := func(name string) []header {
 		return slices.DeleteFunc(headersOf(name), func(h header) bool { return slices.Contains(common, h) })
 	}
@@ -48,6 +51,7 @@ func EdgeHeaders(names []string) (string, error) {
 			addRule("/"+name, headers, replaceHeaders)
 		}
 	}
+
 	if err := checkEdgeLimits(b.String(), ruleCount); err != nil {
 		return "", err
 	}

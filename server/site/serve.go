@@ -100,6 +100,8 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Cache-Control", cacheRevalidate)
 	}
 	h.Add("Vary", "Accept-Encoding")
+
+	// Each encoding has different bytes, so it needs its own ETag.
 	h.Set("ETag", `"`+f.etag+h.Get("Content-Encoding")+`"`)
 	h.Set("Content-Type", cmp.Or(mediaTypes[path.Ext(f.name)], "application/octet-stream"))
 	h.Set("Content-Length", strconv.FormatInt(content.Size(), 10))

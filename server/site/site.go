@@ -113,8 +113,10 @@ func (s *Site) addBrotli(name string, compressed []byte) {
 		}
 		return b
 	}
+
 	f.brotli = func() []byte { return compressed }
-	f.plain, f.gzip = sync.OnceValue(decompress), lazyGzip(decompress)
+	f.plain = sync.OnceValue(decompress)
+	f.gzip = lazyGzip(decompress)
 }
 
 // lazyGzip returns a function that compresses content the first time that it is called.

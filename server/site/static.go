@@ -35,15 +35,18 @@ func (s *Site) Static(siteURL, relayURL string) map[string][]byte {
 	const charset = `<meta charset="utf-8">`
 	head := `<meta http-equiv="Content-Security-Policy" content="` + policy + `">` +
 		`<meta name="referrer" content="no-referrer"><meta name="parley-relay" content="` + relayURL + `">`
+
 	files := map[string][]byte{}
 	addPage := func(name string, page []byte) {
-		root, script := cmp.Or(strings.Repeat("../", strings.Count(name, "/")), "./"), ""
+		root := cmp.Or(strings.Repeat("../", strings.Count(name, "/")), "./")
+		script := ""
 		if path.Base(name) == "index.html" {
 			script = addSlash
 		}
 		page = relocate(page, root, cmp.Or(siteURL, strings.TrimSuffix(root, "/"))+"/")
 		files[name] = bytes.Replace(page, []byte(charset), []byte(charset+script+head), 1)
 	}
+
 	for name, f := range s.files {
 		content := f.plain()
 		address, isPage := strings.CutSuffix(name, ".html")
@@ -61,6 +64,8 @@ func (s *Site) Static(siteURL, relayURL string) map[string][]byte {
 			addPage(name, content)
 		default:
 			addPage(address+"/index.html", content)
+
+			// Each step of a lesson has its own address, and a plain file server needs a file for each.
 			if m := lessonSteps.FindSubmatch(content); m != nil {
 				steps, _ := strconv.Atoi(string(m[1]))
 				for step := range steps {

@@ -26,13 +26,16 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 		})
 	}
 	uint32Of := func(v js.Value) uint32 { return uint32(v.Int()) }
+
 	script := js.Global().Call("parleyRoom", map[string]any{
 		"opened": newCallback(func(args []js.Value) func() {
 			socket := uint32Of(args[0])
 			return func() { w.Tab().SocketOpened(socket) }
 		}),
 		"closed": newCallback(func(args []js.Value) func() {
-			socket, code, why := uint32Of(args[0]), args[1].Int(), args[2].String()
+			socket := uint32Of(args[0])
+			code := args[1].Int()
+			why := args[2].String()
 			return func() { w.Tab().SocketClosed(socket, code, why) }
 		}),
 		"received": newCallback(func(args []js.Value) func() {
@@ -47,6 +50,7 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 		"offline": newCallback(func([]js.Value) func() { return w.Tab().NetworkLost }),
 		"online":  newCallback(func([]js.Value) func() { return w.Tab().NetworkRestored }),
 	})
+
 	if script.IsNull() {
 		return nil, errors.New("the code for live rooms could not be loaded: check your connection and try again")
 	}

@@ -38,11 +38,14 @@ func makeFile(args []js.Value) any {
 	if err != nil {
 		return phrase.Of(err)
 	}
+
 	order := args[1]
 	timeField := func(name string) consensus.Time { return consensus.Time(order.Get(name).Float()) }
 	span := export.Range{From: max(0, timeField("from")), Until: max(timeField("until"), timeField("from")+consensus.Millisecond)}
 	s := scene.Still(run, view.Cursor{T: timeField("at"), Events: min(max(order.Get("events").Int(), 0), run.Len())})
-	s.Dark, s.Frontier = order.Get("dark").Bool(), timeField("frontier")
+	s.Dark = order.Get("dark").Bool()
+	s.Frontier = timeField("frontier")
+
 	file := export.File{
 		Kind: order.Get("kind").String(), Scene: s, Range: span, Size: export.Size{W: 800, H: 600}, Scheme: display.Light,
 		Script: opened.Script, Annotations: export.Annotations{Title: opened.Title, Markers: opened.Markers},
@@ -60,6 +63,7 @@ func makeFile(args []js.Value) any {
 	case "json":
 		file.Range.Until = s.Frontier
 	}
+
 	b, err := file.Encode()
 	if err != nil {
 		return phrase.Of(err)
@@ -68,7 +72,10 @@ func makeFile(args []js.Value) any {
 }
 
 func openEditor(args []js.Value) any {
-	siteURL, linkCode, scenarioName := args[1].String(), args[2].String(), args[3].String()
+	siteURL := args[1].String()
+	linkCode := args[2].String()
+	scenarioName := args[3].String()
+
 	previous := editedFigure
 	run, _, err := view.DecodeFrames(framesOf(args[0]), presenter.For)
 	if err == nil {
@@ -77,6 +84,7 @@ func openEditor(args []js.Value) any {
 	if err != nil {
 		return texts.Get("link.refused", "why", texts.Error(err))
 	}
+
 	editedFigure.Rasterize = rasterize
 	editedFigure.Resume(previous)
 	editedFigure.IsStatic = args[4].Bool()

@@ -94,6 +94,7 @@ func gradeHomework(request js.Value) (object, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	list := func(items []string) (values []any) {
 		for _, item := range items {
 			values = append(values, item)
@@ -106,6 +107,7 @@ func gradeHomework(request js.Value) (object, error) {
 		}
 		return values
 	}
+
 	var results []any
 	for _, r := range book.Results() {
 		var groups []any
@@ -119,6 +121,7 @@ func gradeHomework(request js.Value) (object, error) {
 			"problem": r.Problem.String(), "heading": r.Heading, "link": r.Link, "picture": drawAnswer(r.Problem, right, right), "groups": groups,
 		})
 	}
+
 	return object{"title": book.Title, "summary": book.Summary(), "sets": list(book.Sets), "csv": book.CSV(), "results": results, "tables": object{
 		"attention": table(book.Attention()), "mistakes": table(book.Mistakes()),
 		"students": table(book.Students()),

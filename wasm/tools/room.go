@@ -23,7 +23,11 @@ import (
 // It returns {why} if the script is refused. Otherwise it returns the owners' key, and the functions
 // connect(peer), receive(peer, message), disconnect(peer, code) and tick().
 func hostRoom(args []js.Value) any {
-	id, script, host, start := args[0].String(), args[1].String(), args[2], time.Now()
+	id := args[0].String()
+	script := args[1].String()
+	host := args[2]
+	start := time.Now()
+
 	now := func() room.RealTime { return room.RealTime(time.Since(start)) }
 	config := room.Config{Clock: now, Limits: room.DefaultLimits()}
 	key := room.NewToken()
@@ -46,6 +50,7 @@ func hostRoom(args []js.Value) any {
 				}
 			}
 		}
+
 		delay := room.RealTime(-1)
 		if r.IsOver(now()) {
 			host.Call("end")
@@ -54,6 +59,7 @@ func hostRoom(args []js.Value) any {
 		}
 		host.Call("alarm", int64(delay))
 	}
+
 	handler := func(handle func(args []js.Value)) js.Func {
 		return js.FuncOf(func(_ js.Value, args []js.Value) any {
 			handle(args)
@@ -61,6 +67,7 @@ func hostRoom(args []js.Value) any {
 			return nil
 		})
 	}
+
 	flush()
 	return object{
 		"key":     key,

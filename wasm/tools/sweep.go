@@ -38,11 +38,13 @@ func answerSweep(request js.Value) (object, error) {
 		text, err := replay.ReadTextCode(request.Get("code").String())
 		return object{"text": text}, err
 	}
+
 	text := request.Get("text").String()
 	s, err := parseCached(text)
 	if err != nil {
 		return nil, err
 	}
+
 	switch command {
 	case "open":
 		return object{

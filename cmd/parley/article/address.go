@@ -65,6 +65,7 @@ func ParseAddress(text string) (Address, bool) {
 	if !ok {
 		return Address{}, false
 	}
+
 	address := Address{Look: u.Query()}
 	path := u.EscapedPath()
 	var m []string
@@ -75,6 +76,7 @@ func ParseAddress(text string) (Address, bool) {
 	} else if m = playgroundPath.FindStringSubmatch(path); m == nil {
 		return Address{}, false
 	}
+
 	subPath := m[1]
 	if address.ID == "" {
 		_, fragment, _ := strings.Cut(text, "#")
@@ -84,6 +86,7 @@ func ParseAddress(text string) (Address, bool) {
 			return Address{}, false
 		}
 	}
+
 	if u.Host != "" {
 		address.Site = u.Scheme + "://" + u.Host + subPath
 	}

@@ -78,6 +78,7 @@ const mentionsMax = 1000
 // Check returns the mistakes of a page in the order of their lines. It removes the mentions that turn out to be foreign.
 func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 	p.Mentions = slices.DeleteFunc(p.Mentions, func(m Mention) bool { return c.isForeign(p, &m) })
+
 	addDiagnostic := func(line int, err error) {
 		if err != nil {
 			mistakes = append(mistakes, Diagnostic{p.Name, line, err})
@@ -87,6 +88,7 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 		addDiagnostic(1, fmt.Errorf("the page references %d runs; at most %d are checked", n, mentionsMax))
 		return mistakes
 	}
+
 	figures := map[string]*Run{}            // by ID; nil for a figure whose run cannot be checked
 	hasWarned := map[*scenario.Error]bool{} // a page may mention a run many times
 	for i := range p.Mentions {
@@ -101,6 +103,7 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 				}
 			}
 		}
+
 		if m.Element == "parley-play" {
 			if _, isDuplicate := figures[m.ID]; isDuplicate && m.ID != "" {
 				addDiagnostic(m.Line, fmt.Errorf("duplicate figure id %q", m.ID))
@@ -111,9 +114,12 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 			addDiagnostic(m.Line, c.OnFigure(p.Name, m.ID, run))
 		}
 	}
+
+	// These links are checked last, because one may come before its figure in the page.
 	for _, link := range p.Gotos {
 		addDiagnostic(link.Line, c.checkGoto(ctx, p, link, figures))
 	}
+
 	slices.SortStableFunc(mistakes, func(a, b Diagnostic) int { return a.Line - b.Line })
 	return mistakes
 }

@@ -22,6 +22,7 @@ func (p *Page) addMarkdown(source []byte) {
 		line := 1 + bytes.Count(source[:max(n.Pos(), 0)], []byte("\n"))
 		p.addMention(Mention{Line: line, Element: "a", RawAddress: string(address)})
 	}
+
 	// Rendering the page would lose its line numbers. Instead, disable every tag in a copy, and restore the real ones.
 	markup := bytes.ReplaceAll(source, []byte("<"), []byte(" "))
 	restore := func(lines *text.Segments) {
@@ -29,6 +30,7 @@ func (p *Page) addMarkdown(source []byte) {
 			copy(markup[s.Start:], source[s.Start:s.Stop])
 		}
 	}
+
 	document := goldmark.New(goldmark.WithExtensions(extension.Footnote)).Parser().Parse(text.NewReader(source))
 	_ = ast.Walk(document, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
@@ -65,5 +67,6 @@ func (p *Page) addMarkdown(source []byte) {
 		}
 		return ast.WalkContinue, nil
 	})
+
 	p.addElements(markup)
 }

@@ -90,10 +90,12 @@ func (p *Page) addElement(line int, tag html.Token) {
 	for _, a := range tag.Attr {
 		attributes[a.Key] = a.Val
 	}
+
 	if target, ok := attributes["data-parley-goto"]; ok {
 		figure, moment, _ := strings.Cut(target, "#")
 		p.Gotos = append(p.Gotos, Goto{Line: line, Figure: figure, Moment: moment})
 	}
+
 	m := Mention{Line: line, Element: tag.Data, ID: attributes["id"], RawAddress: attributes["src"], look: url.Values{}}
 	switch tag.Data {
 	case "parley-play":

@@ -96,6 +96,8 @@ func newOverlay(dir, modulePath, moduleDir string, lastPart Part) (*overlay, err
 	}
 	o.importPath = path.Join(modulePath, filepath.ToSlash(below))
 
+	// Parley's files replace the lab's network and tester, so an empty content hides those. The Persister stays, because the
+	// student's Raft uses it.
 	for _, name := range slices.Concat(goFiles(filepath.Join(root, "labrpc")), goFiles(filepath.Join(root, "tester1"))) {
 		content, err := os.ReadFile(name)
 		if err != nil {
@@ -175,6 +177,7 @@ func (o *overlay) add(s *source) error {
 		case !strings.HasPrefix(name, o.importPath+"/"):
 			continue
 		}
+
 		below, err := filepath.Rel(o.root, dir)
 		if err != nil {
 			return err
@@ -182,7 +185,10 @@ func (o *overlay) add(s *source) error {
 		s.edits = append(s.edits, edit{spec.Path.Pos(), spec.Path.End(), strconv.Quote(path.Join(o.importPath, filepath.ToSlash(below)))})
 		imported = append(imported, goFiles(dir)...)
 	}
+
 	s.varySeeds()
+
+	// The file is added before its imports, so that an import cycle ends the recursion.
 	o.files[s.path] = s.edited()
 	for _, name := range imported {
 		if _, isAdded := o.files[name]; isAdded || strings.HasSuffix(name, "_test.go") {

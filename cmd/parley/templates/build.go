@@ -29,6 +29,7 @@ func Language(folder string) string {
 func Build(folder string) (file string, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), buildTimeMax)
 	defer cancel()
+
 	cmd := exec.CommandContext(ctx, "cargo", "build", "--release", "--target", "wasm32-unknown-unknown", "--message-format=json-render-diagnostics")
 	if Language(folder) == "go" {
 		// Links contain the file's digest, which a commit must not change.
@@ -36,13 +37,16 @@ func Build(folder string) (file string, err error) {
 		cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GOWORK=off")
 		file = filepath.Join(folder, "raft.wasm")
 	}
+
 	var messages strings.Builder
 	cmd.Dir, cmd.Stderr = folder, &messages
 	out, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("cannot build the implementation in %q (its README.md lists the tools you need):\n%s%w", folder, &messages, err)
 	}
-	for line := range strings.Lines(string(out)) { // Cargo's path depends on the crate's name and the user's settings.
+
+	// Cargo's path depends on the crate's name and the user's settings, so it is read from the output.
+	for line := range strings.Lines(string(out)) {
 		var artifact struct{ Filenames []string }
 		_ = json.Unmarshal([]byte(line), &artifact) // Macros may print other lines.
 		for _, name := range artifact.Filenames {
@@ -51,6 +55,7 @@ func Build(folder string) (file string, err error) {
 			}
 		}
 	}
+
 	if file == "" {
 		return "", fmt.Errorf(`cargo built no .wasm file in %q: set crate-type = ["cdylib"] in Cargo.toml`, folder)
 	}

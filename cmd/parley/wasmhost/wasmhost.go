@@ -84,7 +84,9 @@ func (p program) Instantiate(host plugin.Host) (plugin.Instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	inst.module, inst.fuel = m, m.ExportedGlobal(plugin.FuelGlobal).(api.MutableGlobal)
+
+	inst.module = m
+	inst.fuel = m.ExportedGlobal(plugin.FuelGlobal).(api.MutableGlobal)
 	return inst, nil
 }
 

@@ -63,6 +63,7 @@ func (e *engine) Import(importPath string) (*types.Package, error) {
 	if p := e.packages[importPath]; p != nil {
 		return p, nil
 	}
+
 	names, err := fs.Glob(stray.Hide(e.module), dir+"/*.go")
 	if err != nil {
 		return nil, err
@@ -80,11 +81,14 @@ func (e *engine) Import(importPath string) (*types.Package, error) {
 		if err != nil {
 			return nil, err
 		}
-		files, e.texts[name] = append(files, file), string(text)
+
+		files = append(files, file)
+		e.texts[name] = string(text)
 		if dir == e.dir {
 			ast.Inspect(file, e.declare)
 		}
 	}
+
 	config := types.Config{Importer: e, IgnoreFuncBodies: dir != e.dir, Error: func(error) {}}
 	e.packages[importPath], _ = config.Check(importPath, e.fset, files, &e.info)
 	return e.packages[importPath], nil

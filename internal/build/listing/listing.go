@@ -49,6 +49,7 @@ func Extract(module fs.FS, a spec.Algorithm) (*Listing, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	l := &Listing{Funcs: make([]Func, len(e.funcs)), Rules: map[string][]Use{}}
 	switches := map[string][]Use{}
 	for i, decl := range e.funcs {
@@ -56,6 +57,7 @@ func Extract(module fs.FS, a spec.Algorithm) (*Listing, error) {
 		if decl.Doc != nil {
 			start = decl.Doc.Pos()
 		}
+
 		links := map[int]int{}
 		ast.PreorderStack(decl.Body, nil, func(n ast.Node, stack []ast.Node) bool {
 			id, _ := n.(*ast.Ident)
@@ -77,12 +79,15 @@ func Extract(module fs.FS, a spec.Algorithm) (*Listing, error) {
 			}
 			return true
 		})
+
 		f, at := &l.Funcs[i], e.fset.Position(start)
 		f.Name, f.File, f.Line = decl.Name.Name, at.Filename, at.Line
 		if f.HTML, err = highlight(e.texts[f.File][at.Offset:][:decl.End()-start], links); err != nil {
 			return nil, fmt.Errorf("%s: %w", at, err)
 		}
 	}
+
+	// A rule that no function reports is shown by its other uses.
 	for rule, uses := range switches {
 		if l.Rules[rule] == nil {
 			l.Rules[rule] = uses

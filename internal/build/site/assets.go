@@ -92,6 +92,7 @@ func (s *siteSource) addPages(published *sitegen.Content) error {
 		return fmt.Errorf("render the page: %w", err)
 	}
 	s.Pages["index.html"] = []byte(index)
+
 	if s.postponed != nil {
 		published.Postpone = func(file string, draw func() ([]byte, error)) { s.postponed[file] = sync.OnceValues(draw) }
 	}
@@ -103,10 +104,12 @@ func (s *siteSource) addPages(published *sitegen.Content) error {
 	published.Quote = func(file, function string) (string, error) {
 		return listing.Quote(published.Repository, file, function)
 	}
+
 	files, err := published.Build(context.Background(), index)
 	if err != nil {
 		return fmt.Errorf("generate the pages of the content: %w", err)
 	}
+
 	for file, data := range files {
 		if name, isAsset := strings.CutPrefix(file, "assets/"); isAsset {
 			s.Assets[name] = data

@@ -121,7 +121,8 @@ func check(ctx context.Context, content *sitegen.Content) (mistakes error) {
 // addSlowAsset adds an asset that refers to no other. A draft makes it on first use.
 func (s *siteSource) addSlowAsset(name string, content func() ([]byte, error)) (err error) {
 	if s.postponed != nil {
-		s.Assets[name], s.postponed["assets/"+name] = nil, sync.OnceValues(content)
+		s.Assets[name] = nil
+		s.postponed["assets/"+name] = sync.OnceValues(content)
 		return nil
 	}
 	s.Assets[name], err = content()

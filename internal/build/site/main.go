@@ -33,12 +33,14 @@ func main() {
 	flag.StringVar(&config.Addr, "serve", "", "serve the site from the sources at this address, instead of building it")
 	flag.StringVar(&config.DataDir, "data", "", "folder for the short links and rooms of -serve")
 	flag.Parse()
+
 	log.SetFlags(0)
 	log.SetPrefix("build/site: ")
 	if flag.NArg() > 0 {
 		log.Print("unexpected arguments")
 		os.Exit(2)
 	}
+
 	var err error
 	switch {
 	case config.Addr != "":

@@ -29,6 +29,7 @@ func (s *siteSource) addScripts(folder string) error {
 		}
 		entries = append(entries, files...)
 	}
+
 	facts, err := s.siteFacts()
 	if err != nil {
 		return err
@@ -37,6 +38,7 @@ func (s *siteSource) addScripts(folder string) error {
 	if err != nil {
 		return err
 	}
+
 	result := api.Build(api.BuildOptions{
 		EntryPoints: entries, Outbase: folder, Outdir: outDir,
 		Bundle: true, Format: api.FormatIIFE, External: []string{"../assets/*"}, Define: facts,
@@ -47,6 +49,7 @@ func (s *siteSource) addScripts(folder string) error {
 	if mistakes := slices.Concat(result.Errors, result.Warnings); len(mistakes) > 0 {
 		return errors.New(strings.Join(api.FormatMessages(mistakes, api.FormatMessagesOptions{}), ""))
 	}
+
 	for _, file := range result.OutputFiles {
 		name, err := filepath.Rel(outDir, file.Path)
 		if err != nil {
@@ -68,10 +71,13 @@ var firstPicturePattern = regexp.MustCompile(`^first-([a-z-]+)\.svg$`)
 // siteFacts returns the fields of the object "site" that scripts can read (see the package comment). The result has the
 // form of esbuild's Define: it maps an expression such as site.texts to its value as JSON.
 func (s *siteSource) siteFacts() (map[string]string, error) {
-	languages, pictures, sizes := map[string]string{}, map[string]string{}, map[string]int{}
+	languages := map[string]string{}
 	for _, code := range texts.Codes() {
 		languages[code] = "/assets/" + code + ".txt"
 	}
+
+	pictures := map[string]string{}
+	sizes := map[string]int{}
 	listings := map[string]string{}
 	for name, content := range s.Assets {
 		address := "/assets/" + name
@@ -83,10 +89,12 @@ func (s *siteSource) siteFacts() (map[string]string, error) {
 			sizes[name] = cmp.Or(len(content), len(s.Assets[appProgram])) // for a postponed program, a guess will do
 		}
 	}
+
 	exampleDigest := scenario.FormatFileDigest(consensus.FileDigest(s.Assets[exampleEngine]))
 	fields := map[string]any{
 		"texts": languages, "firstPictures": pictures, "bytes": sizes, "exampleDigest": exampleDigest, "listings": listings,
 	}
+
 	facts := map[string]string{}
 	for name, value := range fields {
 		b, err := json.Marshal(value)

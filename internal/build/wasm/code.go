@@ -118,6 +118,7 @@ func readCode(body []byte) (locals []byte, code []instruction, jumpTable []int, 
 		r.Byte()     // their type
 	}
 	locals = body[:len(body)-len(r.Unread)]
+
 	for len(r.Unread) > 0 {
 		rest := r.Unread
 		instr := instruction{op: r.Byte()}
@@ -156,6 +157,7 @@ func readCode(body []byte) (locals []byte, code []instruction, jumpTable []int, 
 		default:
 			return nil, nil, nil, false
 		}
+
 		instr.bytes = rest[:len(rest)-len(r.Unread)]
 		code = append(code, instr)
 	}

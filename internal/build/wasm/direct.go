@@ -63,10 +63,12 @@ func newFunction(code []instruction, jumpTable []int) (f function, ok bool) {
 	if jumpTable == nil {
 		return f, false
 	}
+
 	f = function{code: code, jumpTable: jumpTable}
 	for _, piece := range jumpTable {
 		f.pieceCount = max(f.pieceCount, piece+1)
 	}
+
 	depth := 0
 	for code[f.brTableIndex].op != opBrTable {
 		switch code[f.brTableIndex].op {
@@ -77,6 +79,7 @@ func newFunction(code []instruction, jumpTable []int) (f function, ok bool) {
 		}
 		f.brTableIndex++
 	}
+
 	outerBlock := f.brTableIndex - 1 - f.pieceCount // the block of the last piece
 	if outerBlock < 1 || code[outerBlock-1].op != opLoop {
 		return f, false
@@ -89,6 +92,7 @@ func newFunction(code []instruction, jumpTable []int) (f function, ok bool) {
 			return f, false
 		}
 	}
+
 	f.loopDepth = depth - f.pieceCount
 	return f, !readsLocal0(code[f.brTableIndex:])
 }

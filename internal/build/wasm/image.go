@@ -15,16 +15,19 @@ func imageOf(program []byte) (image []byte, err error) {
 			image, err = nil, ErrModule
 		}
 	}()
+
 	r, err := Sections(program)
 	if err != nil {
 		return nil, err
 	}
+
 	for len(r.Unread) > 0 {
 		id := r.Byte()
 		section := Reader{Unread: r.Bytes()}
 		if id != SectionData {
 			continue
 		}
+
 		for n := section.Unsigned(); n > 0; n-- {
 			// An active segment of memory 0 at a constant: i32.const, the address, end.
 			if section.Unsigned() != 0 || section.Byte() != opI32Const {
@@ -34,6 +37,7 @@ func imageOf(program []byte) (image []byte, err error) {
 			if section.Byte() != opEnd || address < 0 || address > addressMax {
 				return nil, ErrModule
 			}
+
 			content := section.Bytes()
 			if missingBytes := int(address) + len(content) - len(image); missingBytes > 0 {
 				image = append(image, make([]byte, missingBytes)...)

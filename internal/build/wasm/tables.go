@@ -128,9 +128,13 @@ func readTables(image []byte) (*runtimeTables, error) {
 	if header < 0 {
 		return nil, errUnknownTables
 	}
+
+	// The header holds offsets from its own start, not addresses.
 	address := func(field int) int { return header + getPointer(image, header+field) }
-	names, files := address(headerNamesOffset), address(headerFilesOffset)
-	tables, entries := address(headerTablesOffset), address(headerEntriesOffset)
+	names := address(headerNamesOffset)
+	files := address(headerFilesOffset)
+	tables := address(headerTablesOffset)
+	entries := address(headerEntriesOffset)
 	funcCount := getPointer(image, header+headerFuncCountOffset)
 
 	// moduledata begins with pointers to the header and to the names.
@@ -138,6 +142,7 @@ func readTables(image []byte) (*runtimeTables, error) {
 	if module < 0 {
 		return nil, errUnknownTables
 	}
+
 	buckets := getPointer(image, module+moduleBucketsOffset)
 	var data []int // gofunc is the only later field that points between the entries and the buckets
 	for at := moduleBucketsOffset; at < moduleSearchSize; at += pointerSize {
@@ -148,6 +153,7 @@ func readTables(image []byte) (*runtimeTables, error) {
 	if len(data) != 1 || funcCount <= 0 || !slices.IsSorted([]int{header + headerSize, names, files, tables, entries}) {
 		return nil, errUnknownTables
 	}
+
 	t := &runtimeTables{
 		names: newRegion(image[names:files]), files: image[files:tables], tables: newRegion(image[tables:entries]),
 		records: newRegion(image[entries:data[0]]), data: newRegion(image[data[0]:buckets]), buckets: image[buckets:],

@@ -120,11 +120,13 @@ func unwindByReturn(code []instruction) (out []instruction) {
 	if !endsByReturning1 || !startsWith(code, opGlobalGet, opLocalSet, opBlock) {
 		return code
 	}
+
 	unwind := []instruction{
 		indexInstruction(opIf, typeVoid),
 		constInstruction(opI32Const, 1), plainInstruction(opReturn),
 		plainInstruction(opEnd),
 	}
+
 	depth := int64(0)
 	for n, instr := range code {
 		switch instr.op {
@@ -136,6 +138,7 @@ func unwindByReturn(code []instruction) (out []instruction) {
 				return code
 			}
 		}
+
 		if instr.op == opBrIf && instr.arg == depth-1 {
 			out = append(out, unwind...)
 		} else {
@@ -154,6 +157,7 @@ func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruct
 		isStoredConstant := n >= 2 && startsWith(code[n-2:], opGlobalSet, opLocalGet, opI64Const, opI64Store)
 		return isStoredConstant && code[n].arg > resumePointMask
 	}
+
 	firstReturnAddress := 0
 	for firstReturnAddress < len(code) && !isReturnAddress(firstReturnAddress) {
 		firstReturnAddress++
@@ -161,7 +165,10 @@ func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruct
 	if firstReturnAddress == len(code) {
 		return locals, code
 	}
+
 	functionBits := code[firstReturnAddress].arg &^ resumePointMask
+
+	// The new local is inserted right after the stack pointer, so the index of every later local grows by one.
 	out := []instruction{constInstruction(opI64Const, functionBits), indexInstruction(opLocalSet, localFunctionBits)}
 	for n, instr := range code {
 		switch {
@@ -174,7 +181,9 @@ func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruct
 			out = append(out, instr)
 		}
 	}
+
 	// The locals are a count of groups, and for each group a count and a type. Go has few groups, so their count is one byte.
-	groupCount, otherGroups := locals[0], locals[1+len(stackPointerLocalGroup):]
+	groupCount := locals[0]
+	otherGroups := locals[1+len(stackPointerLocalGroup):]
 	return slices.Concat([]byte{groupCount + 1}, stackPointerLocalGroup, []byte{1, typeI64}, otherGroups), out
 }

@@ -60,8 +60,10 @@ func account(handle int32, nowMs float64) {
 func (r *hostedRoom) setMemory(bytes int, nowMs float64) {
 	hasGrown := bytes > r.memoryBytes
 	r.memoryBytes, r.lastUsedMs = bytes, nowMs
+
 	for hasGrown {
-		totalBytes, largestBytes, largest := 0, 0, int32(0)
+		totalBytes := 0
+		largestBytes, largest := 0, int32(0)
 		for handle, other := range roomByHandle {
 			if nowMs-other.lastUsedMs > idleKeepMs {
 				dropRoom(handle)
@@ -72,6 +74,7 @@ func (r *hostedRoom) setMemory(bytes int, nowMs float64) {
 				largestBytes, largest = other.memoryBytes, handle
 			}
 		}
+
 		if totalBytes <= allRoomsBytesMax {
 			return
 		}

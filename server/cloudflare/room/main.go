@@ -101,7 +101,8 @@ func addressOf(b []byte) uint32 { return uint32(uintptr(unsafe.Pointer(unsafe.Sl
 // setOutput makes bytes the result of the call.
 func setOutput(b []byte) {
 	outputData = b
-	output[outputAddress], output[outputLength] = addressOf(b), uint32(len(b))
+	output[outputAddress] = addressOf(b)
+	output[outputLength] = uint32(len(b))
 }
 
 // inputStrings returns copies of the strings in the input, which have these lengths.
@@ -136,7 +137,11 @@ func (r *hostedRoom) config() room.Config {
 //go:wasmexport create
 func createRoom(nowMs float64, idSize, creatorSize, scriptSize, keySize int32) int32 {
 	in := inputStrings(idSize, creatorSize, scriptSize, keySize)
-	id, creator, script, key := in[0], limit.ClientOf(in[1]), in[2], in[3]
+	id := in[0]
+	creator := limit.ClientOf(in[1])
+	script := in[2]
+	key := in[3]
+
 	handle, r := registerRoom(creator)
 	var err error
 	if r.Room, err = room.New(r.config(), id, script, key, toRealTime(nowMs)); err != nil {
@@ -153,12 +158,17 @@ func createRoom(nowMs float64, idSize, creatorSize, scriptSize, keySize int32) i
 //go:wasmexport restore
 func restoreRoom(nowMs, storedAtMs float64, idSize, creatorSize, recordSize int32) int32 {
 	in := inputStrings(idSize, creatorSize, recordSize)
-	id, creator, record := in[0], limit.ClientOf(in[1]), in[2]
+	id := in[0]
+	creator := limit.ClientOf(in[1])
+	record := in[2]
+
 	handle, r := registerRoom(creator)
 	if r.chargeCreator(toRealTime(nowMs)) > debtMax {
 		dropRoom(handle)
 		return -closureTooBusy
 	}
+
+	// The replay takes more and more memory, so setMemory may drop this very room. The replay then stops.
 	config, replayEffort := r.config(), 0
 	config.OnRestoreProgress = func(effort, memoryBytes int) bool {
 		replayEffort = effort
@@ -170,6 +180,8 @@ func restoreRoom(nowMs, storedAtMs float64, idSize, creatorSize, recordSize int3
 	if r.Room, err = room.Restore(config, id, []byte(record), toRealTime(storedAtMs)); err == nil {
 		return handle
 	}
+
+	// A failed replay leaves no Room that could report its effort, but the creator pays for it all the same.
 	r.hostEffort += replayEffort
 	r.chargeCreator(toRealTime(nowMs))
 	if !hasRoom(handle) {
@@ -417,14 +429,17 @@ func nextOut(handle int32) bool {
 		r.pendingOuts = nil // release the array, which still refers to all frames
 		return false
 	}
+
 	o := &r.pendingOuts[0]
 	r.pendingOuts = r.pendingOuts[1:]
 	if o.Close != 0 {
 		delete(r.queueByPeer, uint32(o.Peer))
 	}
+
 	setOutput(o.Frame)
 	output[outputPeer] = uint32(o.Peer)
-	output[outputReportDrained], output[outputQueryPing] = boolToNumber(o.ReportDrained), boolToNumber(o.QueryPing)
+	output[outputReportDrained] = boolToNumber(o.ReportDrained)
+	output[outputQueryPing] = boolToNumber(o.QueryPing)
 	setOutputClosure(&room.Closure{Code: o.Close, Reason: o.CloseReason})
 	return true
 }
@@ -440,7 +455,8 @@ func boolToNumber(v bool) uint32 {
 func setOutputClosure(c *room.Closure) {
 	outputReasonData = []byte(c.ShortReason())
 	output[outputCloseCode] = uint32(c.Code)
-	output[outputReasonAddress], output[outputReasonLength] = addressOf(outputReasonData), uint32(len(outputReasonData))
+	output[outputReasonAddress] = addressOf(outputReasonData)
+	output[outputReasonLength] = uint32(len(outputReasonData))
 }
 
 // The indexes of closures. Closure in rules.mjs has the same numbers.

@@ -57,9 +57,11 @@ func (p *Pairs) Read(name string) (content []byte, err error) {
 			return nil, err
 		}
 		if len(b) >= versionBytes && binary.BigEndian.Uint64(b) > newest {
-			newest, content = binary.BigEndian.Uint64(b), b[versionBytes:]
+			newest = binary.BigEndian.Uint64(b)
+			content = b[versionBytes:]
 		}
 	}
+
 	p.versions.Store(name, newest)
 	if newest == 0 {
 		return nil, fs.ErrNotExist

@@ -89,12 +89,14 @@ func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Op
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
+
 	isStillSVG := o.Format == "svg" && o.Until == ""
 	hasDefaultSize := o.Width == 0 && o.Height == 0
 	if isStillSVG && hasDefaultSize {
 		look := poster.Options{Moment: o.From, RunEnd: end, Detail: o.Detail, View: o.View, Theme: o.Theme, Lang: o.Lang}
 		return poster.Draw(ctx, script, look, poster.LocalBudget)
 	}
+
 	from, err := parseOptionalMoment(o.From, script.Markers)
 	if err != nil {
 		return nil, err
@@ -103,6 +105,7 @@ func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Op
 	if err != nil {
 		return nil, err
 	}
+
 	moments := []*playback.NamedMoment{from, until}
 	for _, moment := range moments {
 		if moment != nil && moment.Event < 0 { // the moment is given as a time
@@ -158,6 +161,7 @@ func (o *Options) encode(
 			return nil, err
 		}
 	}
+
 	run := &r.View
 	cursor := playback.FigureStart(run, script.Markers)
 	timeRange := web.Range{Until: end}
@@ -171,6 +175,7 @@ func (o *Options) encode(
 	if timeRange.Until < timeRange.From {
 		return nil, errors.New("-until is before -t")
 	}
+
 	still := scene.Still(run, cursor)
 	if scene.HasFlow(o.View) && o.Format != "gif" {
 		var err error
@@ -179,12 +184,14 @@ func (o *Options) encode(
 			return nil, err
 		}
 	}
+
 	switch {
 	case o.IsSlide():
 		return o.drawSlide(ctx, still, script, timeRange, end)
 	case o.Format == "svg", o.Format == "png":
 		return o.drawPicture(still, script.Markers, timeRange, from != nil, until != nil)
 	}
+
 	file := web.File{
 		Kind: o.Format, Scene: view.Scene{Run: run}, Range: timeRange,
 		Script: script.String(), Annotations: web.Annotations{Title: script.Title, Markers: script.Markers},
@@ -234,9 +241,11 @@ func (o *Options) drawPicture(
 	if o.Format == "png" && !raster.HasGlyphs(narrate.Headline(run, cursor)) {
 		run.SetLanguage(texts.For(texts.English))
 	}
+
 	viewName := cmp.Or(o.View, "ring")
 	picture.Dark = o.Theme == "dark"
 	size := o.pictureSize(viewName, run)
+
 	switch {
 	case viewName == "flow" && o.Format == "png":
 		return slide.FlowPNG(picture, size.W, size.H, raster.Image)
@@ -248,7 +257,8 @@ func (o *Options) drawPicture(
 		picture.TimelineStart = timeRange.From
 		picture.TimelineSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
 		// With the cursor at its end, the whole range is drawn as past.
-		picture.Cursor, picture.Frontier = run.CursorAt(timeRange.Until), timeRange.Until
+		picture.Cursor = run.CursorAt(timeRange.Until)
+		picture.Frontier = timeRange.Until
 	case o.Format == "png":
 		return nil, errors.New("only svg and gif can be animated: omit -until for png")
 	case !hasFrom:
@@ -256,6 +266,7 @@ func (o *Options) drawPicture(
 	default:
 		picture.Stage, viewName = scenario.Stage(viewName), "moving"
 	}
+
 	if o.Format == "png" {
 		return raster.PNG(scene.Draw(viewName, picture, size.W, size.H), size.W, size.H, raster.SharpScale)
 	}

@@ -281,7 +281,9 @@ func (r *Run) drawStills(ctx context.Context, moments []view.Cursor, hasTimeline
 			return append(stills, [2]any{milliseconds(at.T), ""})
 		}
 		if svg := string(draw(s)); svg != previous {
-			stills, previous, total = append(stills, [2]any{milliseconds(at.T), svg}), svg, total+len(svg)
+			stills = append(stills, [2]any{milliseconds(at.T), svg})
+			previous = svg
+			total += len(svg)
 		}
 	}
 	return stills
@@ -295,6 +297,7 @@ func (r *Run) planPreview(ctx context.Context, markers []scenario.Marker, from, 
 	next := r.View.CountEventsUntil(from)
 	eventLimit := next + previewEventsMax
 	messages := len(r.View.State(next).Messages)
+
 	var planned []playback.Leg
 	for t, left := from, playback.PosterLoopDuration; t < end && left > 0 && ctx.Err() == nil; {
 		if len(planned) == 0 {
@@ -304,11 +307,13 @@ func (r *Run) planPreview(ctx context.Context, markers []scenario.Marker, from, 
 		}
 		leg := planned[0]
 		planned = planned[1:]
+
 		if leg.To > leg.From {
 			slowdown := float64(max(1, leg.RealTime)) / float64(leg.To-leg.From) / speed
 			if float64(leg.To-t)*slowdown > float64(left) {
 				end = min(end, t+consensus.Duration(float64(left)/slowdown))
 			}
+
 			for ; next < r.View.Len() && r.View.Event(next).T <= min(leg.To, end); next++ {
 				e := r.View.Event(next)
 				if e.Kind == trace.Send || e.Kind == trace.Duplicate {
@@ -318,9 +323,11 @@ func (r *Run) planPreview(ctx context.Context, markers []scenario.Marker, from, 
 					end = max(t, e.T-(e.T-from)/1000) // with room for the animation's overhang
 				}
 			}
+
 			leg.From, leg.To = t, min(leg.To, end)
 			leg.RealTime = consensus.Duration(float64(leg.To-t) * slowdown)
 		}
+
 		leg.RealTime = min(max(1, leg.RealTime), left)
 		legs = append(legs, leg)
 		t = leg.To

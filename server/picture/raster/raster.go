@@ -69,6 +69,7 @@ func (c *canvas) drawShapes(shapes []display.Shape, x, y, scale float64) {
 	c.Push()
 	c.Translate(x, y)
 	c.Scale(scale, scale)
+
 	labelArea := c.image // the part of the picture that labels may cover
 	labelX := 0.
 	for i := range shapes {
@@ -172,13 +173,16 @@ func (c *canvas) labelWidth(s *display.Shape, scale float64) float64 {
 // drawLabel draws the text of a shape. The stroke is drawn as a halo behind the letters.
 func (c *canvas) drawLabel(dst *image.RGBA, s *display.Shape, x, y, scale float64) {
 	style := &s.Style
-	face, size := typeface{style.Mono, style.Bold}, float64(style.FontSize)*scale
+	face := typeface{style.Mono, style.Bold}
+	size := float64(style.FontSize) * scale
+
 	switch style.Align {
 	case display.Middle:
 		x -= c.labelWidth(s, scale) / 2
 	case display.End:
 		x -= c.labelWidth(s, scale)
 	}
+
 	if style.Stroke != 0 {
 		const directions = 8
 		for i := range directions {

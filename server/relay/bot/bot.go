@@ -390,6 +390,7 @@ func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
 		if request != 0 {
 			v.answerByRequest[request] = f
 		}
+
 		switch f := f.(type) {
 		case frame.ConnStatus:
 			v.Connection = f

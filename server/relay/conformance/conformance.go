@@ -48,6 +48,7 @@ func Run(t *testing.T, r Relay) {
 	if r.Client == nil {
 		r.Client = http.DefaultClient
 	}
+
 	checkSilence := startSilenceTest(t, r) // this case takes long, so it runs in parallel with the others
 	var cases sync.WaitGroup
 	defer cases.Wait()
@@ -138,7 +139,8 @@ func (c *classroom) connectBot(i int, token string) {
 // addBot adds a bot without a node. If token is the room's key, the bot is an owner.
 func (c *classroom) addBot(token string) {
 	c.Helper()
-	c.bots, c.hasEnded = append(c.bots, nil), append(c.hasEnded, false)
+	c.bots = append(c.bots, nil)
+	c.hasEnded = append(c.hasEnded, false)
 	c.connectBot(len(c.bots)-1, token)
 }
 

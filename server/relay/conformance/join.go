@@ -24,6 +24,7 @@ func RunJoinTests(t *testing.T, r Relay) {
 		status, _ := r.fetch(t, "GET", "/join?code="+code, "")
 		return status
 	}
+
 	for site, want := range map[string]string{
 		TrustedOrigin + "/~ada/course/":        TrustedOrigin + "/~ada/course/?room=",
 		TrustedOrigin + ".evil.example/":       r.URL + "/r/",
@@ -37,17 +38,23 @@ func RunJoinTests(t *testing.T, r Relay) {
 		if err := json.Unmarshal([]byte(answer), &created); err != nil || created.ID == "" {
 			t.Fatalf("no room for the site %q: %.200s", site, answer)
 		}
+
 		code = frame.Code(created.ID)
 		if status := join(code); target != want+created.ID {
 			t.Errorf("the code of an empty room from %q: %d, leads to %q", site, status, target)
 		}
 	}
+
 	for i := range roomhttp.GuessBurst {
-		if right, wrong := join(code), join("BBBBBB"); right != http.StatusSeeOther || wrong != http.StatusNotFound {
+		right := join(code)
+		wrong := join("BBBBBB")
+		if right != http.StatusSeeOther || wrong != http.StatusNotFound {
 			t.Fatalf("try %d: %d for the right code, %d for a wrong one", i+1, right, wrong)
 		}
 	}
-	for range roomhttp.GuessBurst { // the client has earned a few more guesses in the meantime
+
+	// The client may have earned a few more guesses in the meantime.
+	for range roomhttp.GuessBurst {
 		if join("BBBBBB") == http.StatusTooManyRequests && join(code) == http.StatusTooManyRequests {
 			return
 		}

@@ -148,6 +148,7 @@ func testManyRuns(t *testing.T, r Relay) {
 		c.waitUntil(firstGuest, func(v *bot.View) bool { return v.Head.EventCount > 20 }) // a run of Synod may be over by now
 		c.mustDo(ownerBot, frame.ActLine{Text: "crash n1"})
 		c.mustDo(ownerBot, frame.Load{Script: next})
+
 		for n := range c.bots {
 			v := c.waitUntil(n, func(v *bot.View) bool {
 				return int(v.Room.RunNumber) == runNumber && v.OpenCount == runNumber && v.Head.Time == 0
@@ -157,11 +158,13 @@ func testManyRuns(t *testing.T, r Relay) {
 				t.Errorf("bot %d is in the room %+v, the actions were %+v", n+1, v.Room, v.Actions)
 			}
 		}
+
 		status, page := r.fetch(t, "GET", "/r/"+c.room.ID, "")
 		if i == 0 && (status != 200 || !strings.Contains(page, `data-nodes="3"`)) {
 			t.Errorf("the page of the room does not show its new run: %d", status)
 		}
 	}
+
 	for _, number := range []uint32{1, 2} {
 		c.checkEarlierRun(thirdGuest, number)
 	}
@@ -403,6 +406,7 @@ func (c *classroom) restartInLesson() {
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.ExpectStep, Value: uint64(stopTime)})
 	c.playAtPace(consensus.Second)
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time == stopTime })
+
 	const lessonStep = 3
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: lessonStep})
 	before := c.waitUntil(firstGuest, func(v *bot.View) bool { return len(v.Questions.List) == 1 })
@@ -410,6 +414,7 @@ func (c *classroom) restartInLesson() {
 	if _, ok := c.getReply(firstGuest, frame.Choose{QuestionNumber: q.Number, Choice: 2}).(frame.Questions); !ok {
 		c.Fatal("an answer is refused")
 	}
+
 	c.restartRelay(reconnectAtOnce)
 	for i := range c.bots {
 		after := c.waitUntil(i, func(v *bot.View) bool {
@@ -427,6 +432,7 @@ func (c *classroom) restartInLesson() {
 				i+1, after.OpenCount, before.OpenCount, after.Room.Lesson)
 		}
 	}
+
 	c.getReply(secondGuest, frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	// The run continues to the questions of the first election.
 	c.waitUntil(ownerBot, func(v *bot.View) bool {

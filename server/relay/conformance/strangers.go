@@ -295,10 +295,12 @@ func hasLeft(v *bot.View, member uint32) bool {
 // testMisbehaving lets strangers break the rules in a room in which others play. Each stranger must get its close code.
 // The members of this room and of a second one must notice nothing.
 func testMisbehaving(t *testing.T, r Relay) {
-	shared, neighbor := r.openClassroom(t, 3, defaultScript), r.openClassroom(t, 5, defaultScript)
+	shared := r.openClassroom(t, 3, defaultScript)
+	neighbor := r.openClassroom(t, 5, defaultScript)
 	shared.playAtPace(consensus.Second)
 	neighbor.playAtPace(consensus.Second)
 	shared.awaitMoreEvents(1, 500)
+
 	for _, test := range violations {
 		t.Run(test.name, func(t *testing.T) {
 			s := r.dial(t, shared.room.ID)
@@ -308,9 +310,11 @@ func testMisbehaving(t *testing.T, r Relay) {
 		shared.releaseSeat()
 		shared.awaitMoreEvents(1, 20)
 	}
+
 	t.Run("nonsense", func(t *testing.T) { testCorruptedFrames(t, r, shared) })
 	t.Run("not let in", func(t *testing.T) { testRefusedSockets(t, r, shared) })
 	t.Run("slow reader", func(t *testing.T) { testSlowReader(t, r) })
+
 	for _, c := range []*classroom{shared, neighbor} {
 		c.awaitMoreEvents(ownerBot, 100)
 		c.checkUndisturbed()
@@ -439,6 +443,7 @@ func startSilentStrangers(t *testing.T, r Relay) <-chan error {
 	c := r.openClassroom(t, 1, defaultScript)
 	c.addBot("")
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
+
 	results := make(chan error, len(silentViolations))
 	for _, test := range silentViolations {
 		s := r.dial(t, c.room.ID, &websocket.DialOptions{
@@ -447,12 +452,14 @@ func startSilentStrangers(t *testing.T, r Relay) <-chan error {
 		test.perform(s, c)
 		go func() { results <- checkCloseCode(s.readUntilClosed(), test.closeCode) }()
 	}
+
 	verdict := make(chan error, 1)
 	go func() {
 		var err error
 		for range silentViolations {
 			err = errors.Join(err, <-results)
 		}
+
 		for i, b := range c.bots {
 			if err == nil {
 				// A bot learns of a closed connection before it gets any answer.

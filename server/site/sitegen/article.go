@@ -38,10 +38,12 @@ func (b *builder) addArticle(ctx context.Context) error {
 	if b.Quote == nil {
 		return nil
 	}
+
 	text, err := fs.ReadFile(b.article, b.code+".md")
 	if err != nil {
 		return err
 	}
+
 	var blocks []articleBlock
 	for paragraph := range strings.SplitSeq(string(text), "\n\n") {
 		var block articleBlock
@@ -62,6 +64,7 @@ func (b *builder) addArticle(ctx context.Context) error {
 		}
 		blocks = append(blocks, block)
 	}
+
 	p := page{section: b.questionsSection(), Path: articlePath, Title: it.Title, Description: it.About, Data: blocks}
 	p.Name = "learn"
 	return b.addPage("article", p)
@@ -77,11 +80,14 @@ func (b *builder) addScenarioFigure(ctx context.Context, name string) (*figure, 
 	if len(script.Markers) == 0 {
 		return nil, fmt.Errorf("%s is not a scenario with markers", name)
 	}
+
 	script.Title = b.lang.Say(script.Title)
 	for i, m := range script.Markers {
 		script.Markers[i].Caption = b.lang.Say(m.Caption)
 	}
-	r, end := questionRun{Name: name, markedScript: script}, lesson.ScriptLength(text)
+
+	r := questionRun{Name: name, markedScript: script}
+	end := lesson.ScriptLength(text)
 	if r.Figure, err = r.newFigure(b.code, "ring,logs", []lesson.Place{{Start: script.Markers[0].At, End: end}}, end); err != nil {
 		return nil, err
 	}

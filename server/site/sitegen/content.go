@@ -102,15 +102,19 @@ func (c *Content) Add(own *Content) (replaced []string) {
 		}
 		c.Lessons[name] = files
 	}
+
 	for _, q := range own.Questions {
 		if i := slices.Index(c.Questions, c.question(q.Name)); i >= 0 {
-			c.Questions[i], replaced = q, append(replaced, q.Name+".txt")
+			c.Questions[i] = q
+			replaced = append(replaced, q.Name+".txt")
 			c.glossaryText = cmp.Or(own.glossaryText, c.glossaryText) // the author is editing Parley's own pages
 		} else {
 			c.Questions = append(c.Questions, q)
 		}
 	}
-	c.own, own.otherQuestions, own.otherLessons = own, c.Questions, c.Lessons
+
+	c.own = own
+	own.otherQuestions, own.otherLessons = c.Questions, c.Lessons
 	return replaced
 }
 

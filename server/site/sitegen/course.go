@@ -30,7 +30,8 @@ func (p part) IsCore() bool { return slices.Contains(lesson.CoreParts, p.Name) }
 
 // Ladder returns the part's units. In the challenges, it marks the first of each level.
 func (p part) Ladder() []unit {
-	units, levels := slices.Clone(p.Units), []string{"easy", "medium", "hard"}
+	units := slices.Clone(p.Units)
+	levels := []string{"easy", "medium", "hard"}
 	if p.Name == lesson.Challenges && len(units) >= len(levels) {
 		for i, level := range levels {
 			units[(i*len(units)+len(levels)-1)/len(levels)].Level = level
@@ -91,12 +92,14 @@ func (c *Content) parseCourse(lang string) (course []*lesson.Lesson) {
 
 // arrangeCourse returns the parts of the course that have any pages.
 func (b *builder) arrangeCourse() (parts []part) {
-	outline, unitsByPart := b.courseOutline(), map[string][]unit{}
+	outline := b.courseOutline()
+	unitsByPart := map[string][]unit{}
 	for _, l := range b.parseCourse(b.code) {
 		it := item{Kind: lessonKind(l), Name: l.Name, Title: l.Text.Title, About: l.Text.About, Address: fileAddress("learn/" + l.Name)}
 		cover := strings.TrimSuffix(it.Address+"."+b.code, "."+texts.English) + ".svg"
 		unitsByPart[l.Part] = append(unitsByPart[l.Part], unit{item: it, Cover: cover, Plan: l})
 	}
+
 	for _, e := range outline {
 		if e.kind == "article" {
 			it := b.articleItem()
@@ -108,6 +111,7 @@ func (b *builder) arrangeCourse() (parts []part) {
 			unitsByPart[e.part] = append(unitsByPart[e.part], unit{item: it, Cover: it.Address + ".run.640.svg"})
 		}
 	}
+
 	for _, name := range lesson.Parts {
 		p := part{name, unitsByPart[name]}
 		if p.Units == nil {
@@ -147,7 +151,9 @@ func (b *builder) practiceUnit(t lesson.PracticeTopic, subject string) unit {
 		}
 		skills = append(skills, strings.Join(names, " "))
 	}
-	title, address := b.lang.Get("site.course.practice.title", "part", subject), fileAddress(lesson.PracticePath+"/"+t.Name)
+
+	title := b.lang.Get("site.course.practice.title", "part", subject)
+	address := fileAddress(lesson.PracticePath + "/" + t.Name)
 	return unit{item: item{Kind: "practice", Name: t.Name, Title: title, Address: address}, Cases: strings.Join(skills, ",")}
 }
 

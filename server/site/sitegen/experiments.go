@@ -143,6 +143,7 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 	if err != nil {
 		return experiment{}, err
 	}
+
 	e := b.renderExperiment(name, script, results)
 	own := e
 	own.Own = true
@@ -150,6 +151,7 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 	if !slices.Contains(menuExperiments, name) {
 		current = "papers"
 	}
+
 	p := page{
 		section: b.experimentsSection(), Path: "experiments/" + name,
 		Title: b.experimentText(textKey + ".title"), Description: b.experimentText(textKey + ".about"),
@@ -160,8 +162,10 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 	if err := b.addPage("experiment", p); err != nil {
 		return e, err
 	}
+
 	if name == variantsExperiment {
-		own.Embedded, own.Wide = true, template.HTML(plot.SVG(b.lang, results, popoverWidth))
+		own.Embedded = true
+		own.Wide = template.HTML(plot.SVG(b.lang, results, popoverWidth))
 		return e, b.addPage("iframe", page{section: p.section, Path: "experiments/variants", Title: p.Title, Embedded: true, Data: own})
 	}
 	if name == menuExperiments[0] { // it is also the page /experiments

@@ -37,6 +37,7 @@ func (b *builder) addGlossary() error {
 	if err != nil {
 		return fmt.Errorf("read %s: %w", glossaryFile, err)
 	}
+
 	b.terms = map[string]string{}
 	pageAddress := b.address("learn/glossary")
 	add := func(t term, names []string) {
@@ -51,6 +52,7 @@ func (b *builder) addGlossary() error {
 			Kind: "term", Name: t.ID, Title: t.Title, About: t.About, Keywords: strings.Join(names, ","), Address: pageAddress + "#" + t.ID,
 		})
 	}
+
 	var basics, concepts []term
 	for _, name := range basicTerms {
 		key := "site.term." + name
@@ -58,6 +60,7 @@ func (b *builder) addGlossary() error {
 		basics = append(basics, t)
 		add(t, []string{t.Title, b.lang.Or(key+".words", "")})
 	}
+
 	for _, concept := range spec.Concepts {
 		t := b.conceptTerm(concept)
 		concepts = append(concepts, t)
@@ -67,6 +70,7 @@ func (b *builder) addGlossary() error {
 		}
 		add(t, names)
 	}
+
 	for _, t := range tables {
 		for _, row := range t.Rows {
 			names := slices.DeleteFunc(slices.Clone(row.Names), func(name string) bool { return glossaryNote(name) != "" })
@@ -76,6 +80,7 @@ func (b *builder) addGlossary() error {
 			})
 		}
 	}
+
 	return b.addPage("glossary", page{
 		section: b.learnSection(), Path: "learn/glossary", Title: b.lang.Get("site.glossary"), Description: b.lang.Get("site.glossary.about"),
 		Data: map[string]any{"Basics": basics, "Concepts": concepts, "Tables": tables},
@@ -173,6 +178,7 @@ func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
+
 	const englishColumn = 1 // stands in for an empty cell of another language
 	header := rows[0]
 	for _, row := range rows {
@@ -180,6 +186,7 @@ func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error
 			header = row
 			continue
 		}
+
 		langColumn := slices.Index(header, lang)
 		// The columns of the systems follow those of the languages, whose codes have two letters.
 		firstSystemColumn := 1 + slices.IndexFunc(header[1:], func(name string) bool { return len(name) > 2 })

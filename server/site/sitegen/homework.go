@@ -7,10 +7,12 @@ import (
 
 // addHomework adds homework/index.html or homework/zh.html.
 func (b *builder) addHomework() error {
-	title, about := b.lang.Get("site.homework.title"), b.lang.Get("site.homework.about")
+	title := b.lang.Get("site.homework.title")
+	about := b.lang.Get("site.homework.about")
 	b.items = append(b.items, item{
 		Kind: "teaching", Name: "homework", Title: title, About: about, Keywords: b.lang.Get("site.homework.words"), Address: b.address("homework"),
 	})
+
 	return b.addPage("homework", page{
 		section: section{
 			Name: "learn", Styles: []string{"/assets/board.css", "/assets/homework.css"},

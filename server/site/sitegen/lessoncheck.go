@@ -245,6 +245,7 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 		c.addDiagnostic("lesson.txt", step.Line, err.Error())
 		return
 	}
+
 	outcome := step.Judge(&run.View, place.Start, lastActionTime+goalTimeout)
 	switch {
 	case !outcome.IsSolved:
@@ -256,10 +257,12 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 		c.addDiagnostic("lesson.txt", step.Line, "the goal is already met at the start: \""+step.Goal.String()+"\"")
 	}
 	c.printLine("  The solution reaches the goal %s after the last action.", wording.FormatTime(outcome.At-lastActionTime))
+
 	values.Run = &run.View
 	values.Now = outcome.At
 	values.Node = outcome.Actor
-	values.ActionCount, values.BestActionCount = len(step.Solution), len(step.Solution)
+	values.ActionCount = len(step.Solution)
+	values.BestActionCount = len(step.Solution)
 	c.printFilled(l, &values, step.Text.Line, "  = ", step.Text.SolvedText)
 }
 

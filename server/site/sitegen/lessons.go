@@ -34,11 +34,13 @@ import (
 func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) {
 	isEnglish := b.code == texts.English // the files that all languages share are added once, with the English ones
 	if isEnglish {
-		title, about := between(indexHTML, "<title>", "</title>"), between(indexHTML, `<meta name="description" content="`, `">`)
+		title := between(indexHTML, "<title>", "</title>")
+		about := between(indexHTML, `<meta name="description" content="`, `">`)
 		if b.files["learn/parley.png"], err = raster.Card(poster.PlaceholderMoment(title, about), ""); err != nil {
 			return err
 		}
 	}
+
 	course, list := b.parseCourse(b.code), ""
 	for i, l := range course {
 		files := b.Lessons[l.Name]
@@ -54,6 +56,7 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 		if needsPage {
 			b.files["learn/"+l.Name+"."+b.code+".txt"] = b.bundleLesson(l, files, course[i+1:])
 		}
+
 		b.items = append(b.items, item{
 			Kind: lessonKind(l), Name: l.Name, Title: l.Text.Title, About: l.Text.About, Address: fileAddress("learn/" + l.Name),
 			Keywords: strings.Join([]string{
@@ -62,6 +65,7 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 		})
 		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
 	}
+
 	b.files["learn/list."+b.code+".txt"] = []byte(list)
 	if b.own != nil || len(course) == 0 {
 		return nil
@@ -98,13 +102,20 @@ func (b *builder) addLessonPage(ctx context.Context, runs *lessonRuns, indexHTML
 	if err := b.addCover(ctx, basePath, runs); err != nil {
 		return err
 	}
+
 	r, places, err := runs.locateUpTo(ctx, 0)
 	if err != nil {
 		return err
 	}
+
 	first := &l.Steps[0]
 	s := scene.Still(&r.View, cursorAfter(r, places, 0))
-	s.Stage, s.Simplified, s.HidesOverrides, s.Quorums, s.Pointer = first.Stage, first.Simplified, first.Kind != lesson.Do, first.Quorums, first.Pointer
+	s.Stage = first.Stage
+	s.Simplified = first.Simplified
+	s.HidesOverrides = first.Kind != lesson.Do
+	s.Quorums = first.Quorums
+	s.Pointer = first.Pointer
+
 	surfaces, _ := lessonLayout(first)
 	for _, lang := range texts.Codes() {
 		b.addStill(basePath+".start."+lang+".svg", lang, "ring", s, poster.Width, poster.Height)
@@ -114,6 +125,7 @@ func (b *builder) addLessonPage(ctx context.Context, runs *lessonRuns, indexHTML
 			}
 		}
 	}
+
 	b.files[basePath+".html"], err = b.lessonPage(l, indexHTML, runs.files, r, places)
 	return err
 }
@@ -126,19 +138,26 @@ func (b *builder) addCover(ctx context.Context, basePath string, runs *lessonRun
 	if err != nil {
 		return err
 	}
+
 	cover, delay := &l.Steps[step], consensus.Duration(0)
 	if cover.Kind == lesson.Do {
 		delay = 4 * consensus.Millisecond // by then the messages no longer hide the nodes in the picture
 	} else if last := len(places) - 1; cover.IsCover && last >= 0 {
 		delay = places[last].End - places[last].Start
 	}
+
 	r.View.SetLanguage(texts.For(texts.English))
 	preview := r.Moment(cursorAfter(r, places, delay), l.Text.Title, l.Text.About)
 	if slices.Contains(cover.VisiblePanels, "large-logs") {
 		preview.Part = "logs"
 	}
 	s := &preview.Scene
-	s.Stage, s.Simplified, s.HidesOverrides, s.Quorums, s.Pointer = cover.Stage, cover.Simplified, true, cover.Quorums, cover.Pointer
+	s.Stage = cover.Stage
+	s.Simplified = cover.Simplified
+	s.HidesOverrides = true
+	s.Quorums = cover.Quorums
+	s.Pointer = cover.Pointer
+
 	for _, lang := range texts.Codes() {
 		file := basePath + "." + lang + ".svg"
 		if lang == texts.English {
@@ -146,6 +165,8 @@ func (b *builder) addCover(ctx context.Context, basePath string, runs *lessonRun
 		}
 		b.addStill(file, lang, preview.Part, *s, poster.Width, poster.Height)
 	}
+
+	// The pictures share one run and may be drawn later, in any order. So each sets its language when it is drawn.
 	return b.addPicture(basePath+".png", func() ([]byte, error) {
 		r.View.SetLanguage(texts.For(texts.English))
 		return raster.Card(preview, "")

@@ -101,22 +101,26 @@ func (b *builder) addManualPage(file string) error {
 		if code != texts.English {
 			name = strings.TrimSuffix(name, "md") + code + ".md"
 		}
+
 		source, err := fs.ReadFile(folder, name)
 		if code != texts.English && errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil {
 			return err
 		}
+
 		g, err := b.renderGuide(source, path.Dir(file), code)
 		if err != nil {
 			return err
 		}
 		guides = append(guides, g)
 	}
+
 	if len(guides) == 2 && len(guides[0].Headings) == len(guides[1].Headings) {
 		guides[0].adoptAnchors(guides[1])
 		guides = guides[:1]
 	}
+
 	p := page{
 		section: section{Name: "docs", Styles: []string{"/assets/docs.css"}, Script: "/assets/learn.js", Type: "article"},
 		Path:    manualPath(file), Title: guides[0].Title, Description: guides[0].About, Data: guides,
@@ -124,6 +128,7 @@ func (b *builder) addManualPage(file string) error {
 	if p.Path == "docs/embed" || p.Path == "docs/npm" {
 		p.Script = "/assets/snippets.js"
 	}
+
 	b.items = append(b.items, item{Kind: "guide", Name: file, Title: p.Title, About: p.Description, Address: b.address(p.Path)})
 	for _, g := range guides {
 		for _, h := range g.Headings {
@@ -133,6 +138,7 @@ func (b *builder) addManualPage(file string) error {
 			})
 		}
 	}
+
 	if b.Repository == nil {
 		return nil
 	}
@@ -147,6 +153,7 @@ func (b *builder) renderGuide(source []byte, folder, language string) (guide, er
 		return guide{}, errors.New("the first line must be a title")
 	}
 	document.RemoveChild(document, title)
+
 	g := guide{Language: language, Title: plainText(title, source)}
 	var columns []string
 	repeats := map[string]int{}
@@ -158,6 +165,8 @@ func (b *builder) renderGuide(source []byte, folder, language string) (guide, er
 			g.About = cmp.Or(g.About, strings.TrimRight(sentence, ".:"))
 		case *ast.Heading:
 			h := heading{Level: n.Level, Text: plainText(n, source)}
+
+			// The anchors are those that GitHub makes, also for repeated headings, so that the same links work there and here.
 			h.ID = strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(h.Text), ""), " ", "-")
 			if repeats[h.ID]++; repeats[h.ID] > 1 {
 				h.ID += fmt.Sprint("-", repeats[h.ID]-1)
@@ -192,6 +201,7 @@ func (b *builder) renderGuide(source []byte, folder, language string) (guide, er
 			return g, err
 		}
 	}
+
 	var html strings.Builder
 	err := markdown.Renderer().Render(&html, source, document)
 	g.HTML = template.HTML(strings.ReplaceAll(html.String(), "<pre>", `<pre tabindex="0">`)) // lets the keyboard scroll it

@@ -57,6 +57,8 @@ func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byt
 		if err != nil {
 			return nil, err
 		}
+
+		// The order matters: the lessons link to the terms that addGlossary collects, and the search index needs all items.
 		b.parts = b.arrangeCourse()
 		if err := b.addCourse(); err != nil {
 			return nil, err
@@ -73,6 +75,7 @@ func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byt
 		if err := b.addQuestions(ctx); err != nil {
 			return nil, err
 		}
+
 		b.addScenarioItems()
 		if err := b.addLibrary(); err != nil {
 			return nil, err
@@ -80,6 +83,7 @@ func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byt
 		if err := errors.Join(b.addSystems(ctx), b.addComparison(), b.addHomework(), b.addManual()); err != nil {
 			return nil, err
 		}
+
 		if err := b.addSearchIndex(english); err != nil {
 			return nil, err
 		}

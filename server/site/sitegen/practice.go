@@ -14,12 +14,15 @@ func (b *builder) addPractice(indexHTML string) (err error) {
 	if indexHTML, err = withHeader(indexHTML, "learn"); err != nil {
 		return err
 	}
+
 	topics := lesson.PracticeTopics()
 	topics[""], topics["set"] = lesson.PracticeTopic{}, lesson.PracticeTopic{Name: "set"}
 	for _, name := range slices.Sorted(maps.Keys(topics)) {
 		t := topics[name]
 		title := func(code string) string { return t.Title(texts.For(code)) }
-		address, about := lesson.PracticePath+"/"+cmp.Or(t.Name, "index"), b.lang.Or("practice.about."+t.Name, b.lang.Get("practice.about"))
+		address := lesson.PracticePath + "/" + cmp.Or(t.Name, "index")
+		about := b.lang.Or("practice.about."+t.Name, b.lang.Get("practice.about"))
+
 		if t.IsSkill {
 			b.items = append(b.items, item{
 				Kind: "practice", Name: t.Name, Title: title(b.code), About: about, Address: fileAddress(address), Keywords: b.lang.Get("command.practice.words"),

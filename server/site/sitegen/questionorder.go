@@ -98,16 +98,20 @@ func (o *ordering) readScript() error {
 	var requests []string
 	for _, line := range statementsOf(o.question.Parts[o.run+".txt"]) {
 		if words := strings.Fields(line); len(words) > 4 && words[0] == "at" && words[2] == "request" {
-			o.times, requests = append(o.times, words[1]), append(requests, strings.Join(words[3:], " "))
+			o.times = append(o.times, words[1])
+			requests = append(requests, strings.Join(words[3:], " "))
 		} else {
 			o.otherLines += line + "\n"
 		}
 	}
+
 	last := len(requests) - 1
 	if last < 2 || last > orderedStepsMax {
 		return fmt.Errorf("to be ordered, the run %s needs 3 to %d requests", o.run, orderedStepsMax+1)
 	}
-	o.lastRequest, o.Clients = requests[last], make([]orderedClient, 2)
+
+	o.lastRequest = requests[last]
+	o.Clients = make([]orderedClient, 2)
 	for _, request := range requests[:last] {
 		words := strings.Fields(request)
 		i := slices.Index([]string{"c1:", "c2:"}, words[0])
@@ -133,10 +137,14 @@ func (o *ordering) explore(ctx context.Context, basePath, order, text string) er
 			}
 		}
 	}
-	end, isComplete := timeOf(next), len(order) == len(o.times)-1
+
+	end := timeOf(next)
+	isComplete := len(order) == len(o.times)-1
 	if isComplete {
-		end, text = lesson.ScriptLength(text), text+next+o.lastRequest+"\n"
+		end = lesson.ScriptLength(text)
+		text = text + next + o.lastRequest + "\n"
 	}
+
 	script, err := scenario.ParseFor(text, catalog.Known())
 	if err != nil {
 		return err
@@ -145,18 +153,22 @@ func (o *ordering) explore(ctx context.Context, basePath, order, text string) er
 	if err != nil {
 		return err
 	}
+
 	run := &played.View
 	run.SetLanguage(texts.For(o.lang))
 	for i := range o.Clients {
 		o.Clients[i].Name = run.Name(consensus.Client(i + 1))
 	}
+
 	const width, height = 380, 296
-	s, file := view.Scene{Run: run, Cursor: run.CursorAt(end), Stage: o.stage}, basePath+"."+o.run+"-order"+order+".svg"
+	s := view.Scene{Run: run, Cursor: run.CursorAt(end), Stage: o.stage}
+	file := basePath + "." + o.run + "-order" + order + ".svg"
 	o.pictures[file] = scene.SVG("ring", s, width, height, display.Document{Title: o.Label})
 	o.States[order] = &orderState{Picture: "/" + file, Description: scene.Describe("ring", &s, width, height)}
 	if !isComplete {
 		return nil
 	}
+
 	last := run.Index.Requests[len(run.Index.Requests)-1]
 	if last.EndEvent == 0 || run.Event(int(last.EndEvent)-1).Kind != trace.Response {
 		return fmt.Errorf("in the order %s of the run %s, the last request gets no response", order, o.run)

@@ -87,16 +87,19 @@ func (q *Question) playRun(ctx context.Context, parsed *lesson.Lesson, steps []l
 	if r.markedScript, err = scenario.ParseFor(q.Parts[part], catalog.Known()); err != nil {
 		return nil, err
 	}
+
 	end := lesson.ScriptLength(q.Parts[part])
 	playback, err := play(ctx, r.markedScript, end)
 	if err != nil {
 		return nil, err
 	}
 	playback.View.SetLanguage(texts.For(lang))
+
 	places, unreached := lesson.Locate(steps, &playback.View, end)
 	if unreached != "" {
 		return nil, errors.New("the run never reaches the step " + steps[len(places)].ID)
 	}
+
 	r.markedScript.Title = parsed.Text.Title
 	r.markedScript.Markers = nil
 	for i := range steps {
@@ -105,6 +108,7 @@ func (q *Question) playRun(ctx context.Context, parsed *lesson.Lesson, steps []l
 		after := lesson.ValuesAt(&playback.View, steps, places, i, answered)
 		r.addStep(&steps[i], &places[i], &before, &after)
 	}
+
 	panels := steps[0].VisiblePanels
 	if panels == nil {
 		panels = parsed.Steps[0].VisiblePanels

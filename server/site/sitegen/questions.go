@@ -74,12 +74,14 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 	if problems := b.unmetRequirements(q); len(problems) > 0 {
 		return nil, errors.New(problems[0])
 	}
+
 	v := &questionView{
 		Question: q, Title: parsed.Text.Title, Description: parsed.Text.About, basePath: b.filePath("why/" + q.Name),
 		Conclusion: parsed.Text.Summary, FurtherReading: parsed.Text.PaperSection, Notes: q.notes(b.code),
 		Family: b.familyOf(q), PlaygroundIDs: b.playgroundIDs(q.protocol(), q.Explains), Onward: b.after("question", q.Name),
 	}
 	v.Symptoms = parseSymptoms(v.Notes["seen"])
+
 	b.items = append(b.items, item{
 		Kind: "question", Name: q.Name, Title: v.Title, About: v.Description, Algorithm: v.Family,
 		Keywords: strings.Join(v.Notes["words"], ",") + "," + v.Family + " " + v.Title, Address: b.address("why/" + q.Name),
@@ -87,6 +89,7 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 	if b.own != nil && !slices.Contains(b.own.Questions, q) {
 		return v, nil // the site has its page, and the overview needs no runs
 	}
+
 	for _, steps := range stepsByRun(parsed) {
 		r, err := q.playRun(ctx, parsed, steps, b.code)
 		if err == nil {
@@ -98,6 +101,7 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 			return nil, err
 		}
 	}
+
 	v.PlaygroundLinks = q.playgroundLinks(b.lang, v.FirstRun.Figure)
 	for _, name := range q.RelatedNames {
 		related, _ := b.pageLink(name, b.code)
@@ -106,6 +110,7 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 		}
 		v.Related = append(v.Related, related)
 	}
+
 	err := b.addPicture(v.basePath+".png", func() ([]byte, error) { return v.drawPreview(ctx, b.code) })
 	if err != nil {
 		return nil, err
@@ -116,6 +121,7 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 	for _, o := range v.Orderings {
 		maps.Copy(b.files, o.pictures)
 	}
+
 	return v, b.addPage("question", page{
 		section: b.questionsSection(), Path: "why/" + q.Name, Image: fileAddress(v.basePath + ".png"),
 		Title: v.Title, Description: v.Description, Data: v,

@@ -82,6 +82,7 @@ func (b *builder) addAlgorithmItems() error {
 		if err != nil {
 			return err
 		}
+
 		algorithm := b.lang.Get("algorithm." + p.Name)
 		for system := range strings.SplitSeq(b.lang.Or("algorithm."+p.Name+".closest-to", ""), ", ") {
 			if system != "" {
@@ -91,6 +92,7 @@ func (b *builder) addAlgorithmItems() error {
 				})
 			}
 		}
+
 		add := func(kind, id, title, about string) {
 			b.items = append(b.items, item{
 				Kind: kind, Name: p.Name + " " + id, Title: b.lang.Say(title), About: b.lang.Say(about),

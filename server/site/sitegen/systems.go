@@ -41,6 +41,7 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 		first, rest, _ := strings.Cut(value, " ")
 		field := map[string]*string{"runs": &s.Runs, "ok": &s.OK, "words": &s.Keywords, "how": &s.How, "survives": &s.Survives, "model": &s.Model}[name]
 		isRead := prefix == lang || prefix == texts.English
+
 		switch {
 		case key == "" || prefix == "#" || !isRead && languageNames[prefix] != "":
 		case prefix == "==":
@@ -82,18 +83,22 @@ func (b *builder) addSystems(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	p := page{
 		section: b.learnSection(), Path: lesson.IndexPath(lesson.Systems),
 		Title: b.lang.Get("site.systems"), Description: b.lang.Get("site.systems.about"), Data: systems,
 	}
 	p.Name = sectionOf(lesson.Systems)
 	b.items = append(b.items, item{Kind: "topic", Name: p.Path, Title: p.Title, About: p.Description, Address: b.address(p.Path)})
+
 	for _, s := range systems {
 		s.Run, _ = b.findItem(s.Run.Kind, s.Run.Name)
-		s.Questions, s.Related = b.findItems(s.Questions), b.findItems(s.Related)
+		s.Questions = b.findItems(s.Questions)
+		s.Related = b.findItems(s.Related)
 		if err := errors.Join(b.linkPlayground(s), b.addSystemPicture(ctx, s)); err != nil {
 			return fmt.Errorf("add the system %s: %w", s.Name, err)
 		}
+
 		keywords := s.Keywords
 		for _, setting := range s.Settings {
 			keywords += "," + s.Name + " " + setting.Name
@@ -115,7 +120,9 @@ func (b *builder) linkPlayground(s *system) error {
 	if err != nil {
 		return err
 	}
-	title, address := b.lang.Get("algorithm."+s.Algorithm), openingAddress(s.Algorithm)
+
+	title := b.lang.Get("algorithm." + s.Algorithm)
+	address := openingAddress(s.Algorithm)
 	if algorithm.Protocol.Presets != nil {
 		title = b.lang.Get("site.systems.plain", "algorithm", title)
 	}
@@ -124,6 +131,7 @@ func (b *builder) linkPlayground(s *system) error {
 			title, address = b.lang.Say(p.Title), address+"/"+p.Name
 		}
 	}
+
 	s.Playground, s.PlaygroundTitle = address, title
 	return nil
 }

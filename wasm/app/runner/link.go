@@ -93,7 +93,8 @@ func checkScript(f frame.CheckScript) (checked frame.ScriptChecked) {
 	rec, linked, err := readRunText(text)
 	if err == nil {
 		catalog.Adapt(&rec)
-		checked.Canonical, checked.Readable = rec.Script.String(), rec.Script.StringFor(catalog.Known())
+		checked.Canonical = rec.Script.String()
+		checked.Readable = rec.Script.StringFor(catalog.Known())
 		if !linked.IsRecording {
 			err = scenario.CheckHandwritten(text, catalog.Known())
 		}
@@ -101,12 +102,14 @@ func checkScript(f frame.CheckScript) (checked frame.ScriptChecked) {
 	if e, ok := errors.AsType[*scenario.Error](err); ok {
 		checked.Line = uint32(e.Line)
 	}
+
 	if err == nil {
 		_, err = newRun(checked.Canonical)
 	}
 	if err == nil && f.ListsSkipped {
 		checked.Warnings, err = warnOfSkipped(&rec.Script, text)
 	}
+
 	if _, lacksFile := errors.AsType[*catalog.MissingFileError](err); err != nil && !lacksFile {
 		checked.Why = phrase.Of(err)
 	}

@@ -117,7 +117,8 @@ func (m *Mirror) runToEvent(eventCount int) {
 		if m.err == nil {
 			m.compareDigest(head)
 		}
-		m.comparedEvents, m.comparedUntil = int(head.EventCount), head.Time
+		m.comparedEvents = int(head.EventCount)
+		m.comparedUntil = head.Time
 	}
 }
 

@@ -47,7 +47,8 @@ func New(post func([]byte)) *Runner { return &Runner{post: post} }
 
 // Ready reports to the page that the worker has started, and which algorithms and machines it has.
 func (r *Runner) Ready() {
-	ready, known := frame.Ready{Build: "parley"}, catalog.Known()
+	ready := frame.Ready{Build: "parley"}
+	known := catalog.Known()
 	for _, p := range known.Protocols {
 		ready.Build += " " + p.Name + "/" + strconv.FormatUint(uint64(p.Epoch), 10)
 		if _, err := known.EncodeDisk(p.Name, spec.Disk{}); err == nil {
@@ -60,6 +61,7 @@ func (r *Runner) Ready() {
 			ready.RegisterAlgorithms = append(ready.RegisterAlgorithms, p.Name)
 		}
 	}
+
 	for _, m := range known.Machines {
 		ready.Machines = append(ready.Machines, *m)
 	}
@@ -113,6 +115,7 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 	case frame.CheckResponses:
 		return r.answers.check(f)
 	}
+
 	if r.run == nil {
 		return nil, errors.New("no run is open: send Open first")
 	}
@@ -176,12 +179,15 @@ func (r *Runner) performAction(request uint32, f frame.ActLine) (frame.Frame, er
 	if err != nil {
 		return nil, err
 	}
+
 	keptTexts := r.run.history.SeekTime(a.At).TextCount()
 	keptEvents, forked, err := r.run.history.Act(a)
 	if err != nil {
 		return nil, err
 	}
-	r.sentEvents, r.sentTexts = min(r.sentEvents, keptEvents), min(r.sentTexts, keptTexts)
+
+	r.sentEvents = min(r.sentEvents, keptEvents)
+	r.sentTexts = min(r.sentTexts, keptTexts)
 	r.send(request|frame.Partial, frame.Acted{Line: a.String(), Forked: forked})
 	return r.sendEvents(request), nil
 }

@@ -112,6 +112,7 @@ func beginFuzzing(script *scenario.Script) (jobStep, error) {
 	if slices.ContainsFunc(script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe }) {
 		c.AllowWipes()
 	}
+
 	return func(suite.Examine) (frame.Progress, error) {
 		for limit := c.EventCount + eventsPerAnswer; !c.Done && c.EventCount < limit; {
 			if err := c.Next(); err != nil {
@@ -121,6 +122,7 @@ func beginFuzzing(script *scenario.Script) (jobStep, error) {
 				c.Done = true // A refusal would hide the finding.
 			}
 		}
+
 		progress := frame.Progress{
 			Count: uint64(c.RunCount), Done: c.Done, UnknownReason: c.UnknownReason,
 			WorkingRuns: uint64(c.WorkingRuns), AllowedStalls: uint64(c.AllowedStalls), AllowedReason: c.AllowedReason,

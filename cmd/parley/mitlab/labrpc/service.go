@@ -55,11 +55,13 @@ func startService(id, nodes int32, disk []byte) {
 	if len(disk) > 0 {
 		stateEnd := 4 + binary.LittleEndian.Uint32(disk)
 		*persister.state, *persister.snapshot = disk[4:stateEnd:stateEnd], disk[stateEnd:]
-		persister.writtenState, persister.writtenSnapshot = string(*persister.state), string(*persister.snapshot)
+		persister.writtenState = string(*persister.state)
+		persister.writtenSnapshot = string(*persister.snapshot)
 	}
 	if len(*persister.snapshot) > 0 {
 		restore(*persister.snapshot)
 	}
+
 	ends := make([]*ClientEnd, nodes)
 	for i := range ends {
 		ends[i] = &ClientEnd{int32(i + 1)}
@@ -122,16 +124,19 @@ func submit(c command) {
 func apply(m reflect.Value) {
 	if valid := m.FieldByName("SnapshotValid"); valid.IsValid() && valid.Bool() {
 		snapshot := m.FieldByName("Snapshot").Bytes()
-		index, term := int(m.FieldByName("SnapshotIndex").Int()), int(m.FieldByName("SnapshotTerm").Int())
+		index := int(m.FieldByName("SnapshotIndex").Int())
+		term := int(m.FieldByName("SnapshotTerm").Int())
 		if p, ok := peer.(interface{ CondInstallSnapshot(int, int, []byte) bool }); ok && !p.CondInstallSnapshot(term, index, snapshot) {
 			return
 		}
+
 		restore(snapshot)
 		if index != int(lastApplied) {
 			fail("a snapshot on applyCh has SnapshotIndex %d, but it was taken at index %d", index, lastApplied)
 		}
 		return
 	}
+
 	index := int32(m.FieldByName("CommandIndex").Int())
 	isToleratedRepeat := lastPart < 'D' && index >= 1 && index <= lastApplied // as in the lab's tests
 	if !m.FieldByName("CommandValid").Bool() || isToleratedRepeat {
@@ -140,13 +145,16 @@ func apply(m reflect.Value) {
 	if index != lastApplied+1 {
 		fail("applied out of order: applyCh delivered index %d, but the service expected index %d", index, lastApplied+1)
 	}
+
 	c, _ := parseCommand(m.FieldByName("Command"))
 	result := readInput(parleyApply(index, c.client, c.number, c.text))
-	lastApplied, state.commit = index, max(state.commit, index)
+	lastApplied = index
+	state.commit = max(state.commit, index)
 	if number, ok := awaited[c.client]; ok && number == c.number {
 		delete(awaited, c.client)
 		parleyAnswer(c.client, c.number, string(result))
 	}
+
 	if p, ok := peer.(interface{ Snapshot(int, []byte) }); ok && lastPart >= 'D' && index%snapshotInterval == 0 {
 		p.Snapshot(int(index), append(binary.LittleEndian.AppendUint32(nil, uint32(index)), readInput(parleySave())...))
 	}
@@ -159,7 +167,8 @@ func restore(snapshot []byte) {
 	}
 	parleyLoad(string(snapshot[4:]))
 	lastApplied = int32(binary.LittleEndian.Uint32(snapshot))
-	state.commit, state.snapshotIndex = max(state.commit, lastApplied), max(state.snapshotIndex, lastApplied)
+	state.commit = max(state.commit, lastApplied)
+	state.snapshotIndex = max(state.snapshotIndex, lastApplied)
 }
 
 // watchedPersister connects the lab's persister to the node's disk. It uses the fields, because the methods differ from
@@ -186,7 +195,8 @@ func (p *watchedPersister) watch(v reflect.Value) {
 // flush writes what was saved in this step. The write is atomic, as in the lab.
 func (p *watchedPersister) flush() {
 	if string(*p.state) != p.writtenState || string(*p.snapshot) != p.writtenSnapshot {
-		p.writtenState, p.writtenSnapshot = string(*p.state), string(*p.snapshot)
+		p.writtenState = string(*p.state)
+		p.writtenSnapshot = string(*p.snapshot)
 		parleyReplace(string(binary.LittleEndian.AppendUint32(nil, uint32(len(p.writtenState)))) + p.writtenState + p.writtenSnapshot)
 	}
 }

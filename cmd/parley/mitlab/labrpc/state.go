@@ -53,15 +53,20 @@ func (s *nodeState) findFields(t reflect.Type, path fieldPath) {
 	if t = withoutPointer(t); t.Kind() != reflect.Struct || len(path) == depthMax {
 		return
 	}
+
 	for i := range t.NumField() {
-		field, fieldPath := t.Field(i), append(slices.Clone(path), i)
-		name, fieldType := strings.ToLower(field.Name), withoutPointer(field.Type)
+		field := t.Field(i)
+		fieldPath := append(slices.Clone(path), i)
+		name := strings.ToLower(field.Name)
+		fieldType := withoutPointer(field.Type)
 		rank := rankAsLog(name, fieldType)
 		_, isInteger := integer(reflect.Zero(fieldType))
 		hasVoteName := strings.HasPrefix(name, "vote") && (strings.HasSuffix(name, "for") || strings.HasSuffix(name, "to"))
+
 		switch peerType := reflect.TypeOf(peer).Elem(); {
 		case rank > s.logRank:
-			s.log, s.logRank, s.commandField = fieldPath, rank, commandField(withoutPointer(fieldType.Elem()))
+			s.log, s.logRank = fieldPath, rank
+			s.commandField = commandField(withoutPointer(fieldType.Elem()))
 		case isInteger && hasVoteName && s.votedFor == nil:
 			s.votedFor = fieldPath
 		case fieldType.PkgPath() == peerType.PkgPath() && fieldType != peerType:

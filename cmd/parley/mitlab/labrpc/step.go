@@ -92,7 +92,9 @@ func onTimer(timer int32) {
 		wakeAt = 0
 	} else {
 		// To start an election, let time pass for this node alone until it sends something.
-		isEarly, lastCall, end := now() < electionAt-time.Millisecond, lastCallID, clock()+skipMax
+		isEarly := now() < electionAt-time.Millisecond
+		lastCall := lastCallID
+		end := clock() + skipMax
 		for settle(); isEarly && lastCallID == lastCall && nextTimer() < end; settle() {
 			clear(iterations)
 			skip(nextTimer() - clock() + 1)

@@ -28,10 +28,12 @@ func (d *disk) read(contents []byte) (state Persistent) {
 			panic(err)
 		}
 		if i > 0 {
-			r.State.Log, r.State.Snapshot = append(state.Log[:r.Keep], r.State.Log...), state.Snapshot
+			r.State.Log = append(state.Log[:r.Keep], r.State.Log...)
+			r.State.Snapshot = state.Snapshot
 		}
 		state = r.State
 	}
+
 	d.saved, d.hasTornLine = state, len(lines[len(lines)-1]) > 0
 	state.Log = slices.Clone(state.Log)
 	return state

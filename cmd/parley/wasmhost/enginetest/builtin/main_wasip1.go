@@ -155,7 +155,10 @@ func reportState(notes []consensus.Note) {
 		case consensus.NoteCommit:
 			commitIndex = n.A
 		case consensus.NoteApply:
-			index, client, number, repeated := n.A, uint32(n.Peer), n.B, uint32(n.Sub)
+			index := n.A
+			client := uint32(n.Peer)
+			number := n.B
+			repeated := uint32(n.Sub)
 			noteApply(index, client, number, repeated)
 		case consensus.NoteEntry, consensus.NoteTruncate, consensus.NoteCompact:
 			if protocol.Store != spec.StoreSlots {
@@ -164,6 +167,7 @@ func reportState(notes []consensus.Note) {
 			}
 		}
 	}
+
 	if logChanged {
 		noteLog(firstIndex, unsafe.Pointer(unsafe.SliceData(log)), uint32(len(log)))
 	}

@@ -58,6 +58,7 @@ func readInput(size uint32) []byte {
 func request(client, number, size uint32) {
 	const mib = 1 << 20
 	const kind, term, flags = 1, 0, 0 // of the messages that are sent
+
 	requestCount++
 	result := []byte("ok")
 	switch command := readInput(size); string(command) {
@@ -101,5 +102,6 @@ func request(client, number, size uint32) {
 	default:
 		result = readInput(apply(requestCount, client, number, unsafe.Pointer(unsafe.SliceData(command)), size))
 	}
+
 	answer(client, number, unsafe.Pointer(unsafe.SliceData(result)), uint32(len(result)))
 }
