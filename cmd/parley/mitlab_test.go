@@ -42,7 +42,7 @@ func newLab(t *testing.T, dir string, layouts ...string) studentLab {
 	}
 	// Requiring our module would raise the Go version of the lab's. So the packages are copied into it.
 	header := "//go:build " + version.Lang(runtime.Version()) + "\n\n"
-	for _, pkg := range []string{"consensus", "consensus/raft", "internal/phrase", "consensus/record", "internal/threshold"} {
+	for _, pkg := range []string{"consensus", "consensus/spec", "consensus/raft", "internal/phrase", "consensus/record", "internal/threshold"} {
 		names, _ := fs.Glob(stray.Hide(os.DirFS("../..")), pkg+"/*.go")
 		for _, name := range names {
 			if !strings.HasSuffix(name, "_test.go") {

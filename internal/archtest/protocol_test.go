@@ -26,7 +26,7 @@ var readable = map[string][]string{
 		// Nodes and quorums.
 		"Tiers TierOf TierWith HasFixedTiers HasDuty ChangesMembers Proposer Quorum Quorums",
 		// Behavior. TestAlgorithmKnowledgeIsConfined limits the first four to a few files.
-		"Store Leadership TermFormat IsByzantine VolatileLog HandlesSignals SendsOnce SlotCommand CutSlotCommand",
+		"Store Leadership TermFormat IsByzantine VolatileLog HandlesSignals SendsOnce SlotCommand CutSlotCommand MachineFor",
 	},
 	"QuorumInfo":  {"ElectionOption DecisionOption"},
 	"RoleInfo":    {"Name Description WaitSentence IsLeader CollectsVotes IsPreVote ChangesVote ChecksQuorum CommitDelayRule"},
