@@ -301,12 +301,12 @@ func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 	}
 	s := linkServer(t, "")
 	const parts = `name="parley-look" content="view=ring%2Clogs"`
-	for path, want := range map[string]string{"/embed?s=raft-figure-8": parts, "/s/raft-figure-8.html": parts, "/s/raft-figure-8.svg?width=320": ">Logs<"} {
+	for path, want := range map[string]string{"/embed?s=raft-figure-8": parts, "/s/raft-figure-8.html": parts, "/s/raft-figure-8.svg?width=640": ">Logs<"} {
 		if _, body := fetch(t, "GET", s.URL+path, ""); !strings.Contains(body, want) {
 			t.Errorf("%s has no %s", path, want)
 		}
 	}
-	if _, body := fetch(t, "GET", s.URL+"/s/raft-figure-8.svg?width=320&view=ring", ""); strings.Contains(body, ">Logs<") {
+	if _, body := fetch(t, "GET", s.URL+"/s/raft-figure-8.svg?width=640&view=ring", ""); strings.Contains(body, ">Logs<") {
 		t.Error("the picture has logs that the author did not want")
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog/library"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/narrate"
@@ -19,6 +20,7 @@ func TestMergedLineDoesNotRunAhead(t *testing.T) {
 }
 
 func TestExtendedMergedLinesKeepEachNodesOrder(t *testing.T) {
+	tier.Extended.Require(t)
 	for _, entry := range library.All() {
 		t.Run(entry.Name, func(t *testing.T) {
 			_, script, _ := library.Find(entry.Name)
