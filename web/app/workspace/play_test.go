@@ -321,9 +321,9 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	}
 	r.Change(func(room *frame.Room) { room.Seats[2].Member = 0 })
 	r.Say(frame.Questions{Mode: frame.AsksAndWaits})
-	for _, want := range []string{"three-of-five/broken", "three-of-five/save", "three-of-five/twice"} {
+	for _, want := range []string{"three-of-five/broken", "three-of-five/twice"} { // the run "save" is only a task
 		r.Run(10 * second) // longer than any lesson
-		if c := p.Screen().Card; !strings.Contains(c.NextLabel, "of 4") || !c.CanGoNext {
+		if c := p.Screen().Card; !strings.Contains(c.NextLabel, "of 3") || !c.CanGoNext {
 			t.Fatalf("at the end of a run the owner sees %+v", c)
 		}
 		r.Asked = nil
