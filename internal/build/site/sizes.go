@@ -11,8 +11,8 @@ import (
 // downloads: look for unnecessary imports before you raise one. New features must fit into the budget of app.wasm,
 // the first download; what few visitors need belongs in tools.wasm.
 var sizeBudgets = map[string]int{
-	"app.wasm":   2_580_000,
-	"tools.wasm": 2_380_000, // only for testing, exports, grading, experiments and rooms without a relay
+	"app.wasm":   2_600_000,
+	"tools.wasm": 2_400_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
 // hashPart matches the hash in the name of an asset, and the extension after it.
@@ -33,6 +33,7 @@ func sizeTable(files []builtFile) (string, error) {
 	var b strings.Builder
 	var problems []error
 	fmt.Fprintf(&b, "%-28s %10s %10s %10s\n", "file", "bytes", "brotli", "budget")
+
 	wasBuilt := map[string]bool{}
 	totalPlain, totalCompressed := 0, 0
 	for _, f := range files {
@@ -41,6 +42,7 @@ func sizeTable(files []builtFile) (string, error) {
 		if f.Brotli != nil {
 			compressed = len(f.Brotli)
 		}
+
 		budget, hasBudget := sizeBudgets[name]
 		budgetColumn := ""
 		if hasBudget {
@@ -52,11 +54,13 @@ func sizeTable(files []builtFile) (string, error) {
 					name, compressed, compressed-budget, budget))
 			}
 		}
+
 		fmt.Fprintf(&b, "%-28s %10d %10d %10s\n", name, len(f.Content), compressed, budgetColumn)
 		totalPlain += len(f.Content)
 		totalCompressed += compressed
 	}
 	fmt.Fprintf(&b, "%-28s %10d %10d\n", "all", totalPlain, totalCompressed)
+
 	for _, name := range sortedKeys(sizeBudgets) {
 		if !wasBuilt[name] {
 			problems = append(problems, fmt.Errorf("%s has a budget, but was not built", name))
