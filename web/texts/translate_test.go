@@ -169,11 +169,11 @@ func prose(s string) bool {
 	return false
 }
 
-// speakers are the folders whose code makes sentences that visitors read, apart from those of state machines.
+// speakers are the folders and files whose code makes sentences that visitors read, apart from those of state machines.
 var speakers = []string{
 	"consensus/lab/modelcheck", "consensus/plugin", "live/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/lab/fuzz", "consensus/lab/recovery", "consensus/machine",
 	"consensus/paxos", "consensus/caspaxos", "consensus/raft", "consensus/check/linearizability", "consensus/lab/practice",
-	"consensus/catalog", "consensus/catalog/library", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
+	"consensus/catalog", "consensus/catalog/library", "consensus/sim/replay", "consensus/sim/replay/rerun/skipped.go", "consensus/sim/scenario", "consensus/sim",
 	"server/internal/respond", "server/links", "live/room", "server/roomhttp", "server/site", "consensus/lab/practice/homework", "web/render/export/gradebook",
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/internal/webworker", "wasm/tools/tester",
 	"web/render/picture/cluster", "web/render/model/view",
@@ -190,9 +190,13 @@ var (
 	writers = regexp.MustCompile(`^(String|StringFor|formatText|formatField|logLineFor|engineLine|words|Usage|ParsePage)$`)
 )
 
-// spoken adds the sentences in the Go files of a folder.
+// spoken adds the sentences in the Go files of a folder. dir may also name a single file.
 func spoken(t *testing.T, dir string, add func(string)) {
-	names, err := stray.Glob(dir + "/*.go")
+	pattern := dir
+	if !strings.HasSuffix(dir, ".go") {
+		pattern += "/*.go"
+	}
+	names, err := stray.Glob(pattern)
 	if err != nil || len(names) == 0 {
 		t.Fatalf("%s has no Go files: %v", dir, err)
 	}
