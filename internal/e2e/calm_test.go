@@ -49,7 +49,11 @@ func TestFirstScreen(t *testing.T) {
 		if h := Eval[int](p, `document.querySelector("#ring").clientHeight`); limit.width < limit.height && h < limit.height/2 {
 			t.Errorf("at %d px the cluster is %d px tall, want half of the window", limit.width, h)
 		}
-		for _, word := range []string{"Raft", "Paxos", "tabs"} {
+		words := []string{"Raft", "Paxos", "keep the same data"}
+		if limit.width > limit.height { // a phone has "Run in tabs" in a menu
+			words = append(words, "tabs")
+		}
+		for _, word := range words {
 			if !strings.Contains(strings.Join(screen[1], " "), word) {
 				t.Errorf("at %d px the screen does not say %q", limit.width, word)
 			}
