@@ -7,7 +7,6 @@ tool github.com/vugu/vugu/cmd/vugugen
 require (
 	git.sr.ht/~sbinet/gg v0.8.0
 	github.com/VictoriaMetrics/metrics v1.45.0
-	github.com/alecthomas/chroma/v2 v2.27.0
 	github.com/andybalholm/brotli v1.3.0
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/chromedp/cdproto v0.162.1
@@ -37,7 +36,6 @@ require (
 )
 
 require (
-	github.com/dlclark/regexp2/v2 v2.2.1 // indirect
 	github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect
 	github.com/golang/freetype v0.0.0-20170609003504-e2365dfdc4a0 // indirect
 	github.com/inconshreveable/mousetrap v1.1.0 // indirect
