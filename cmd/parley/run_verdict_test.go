@@ -44,9 +44,10 @@ func TestVerdictAfterWipingEveryDisk(t *testing.T) {
 	}
 }
 
-func TestCommandLinePageAndWhatIfAgree(t *testing.T) {
+func TestSampledCommandLinePageAndWhatIfAgree(t *testing.T) {
 	runs := tier.Scaled(t, 1, 20)
-	seed, seen := uint64(0), map[verdict.Status]int{}
+	stride := tier.Sample[uint64](4, 1) // The sample still has each machine, and each algorithm that takes any.
+	seed, compared, seen := uint64(0), 0, map[verdict.Status]int{}
 	for _, p := range catalog.Known().Protocols {
 		for _, m := range catalog.Known().Machines {
 			if scenario.CheckMachine(p, m) != nil {
@@ -55,14 +56,17 @@ func TestCommandLinePageAndWhatIfAgree(t *testing.T) {
 			setup := catalogtest.Setup(p)
 			setup.Machine = m.Name
 			for range runs {
-				seed++
+				if seed++; seed%stride != 0 {
+					continue
+				}
+				compared++
 				script := harshRun(t, p, setup, seed)
 				t.Run(fmt.Sprint(p.Name, "/", m.Name, "/", seed), func(t *testing.T) { seen[compareVerdicts(t, script)]++ })
 			}
 		}
 	}
 	t.Logf("%d passed, %d unknown, %d failed", seen[verdict.Passed], seen[verdict.Unknown], seen[verdict.Failed])
-	if min(seen[verdict.Passed], seen[verdict.Failed]) < int(seed)/10 {
+	if min(seen[verdict.Passed], seen[verdict.Failed]) < compared/10 {
 		t.Error("these runs prove little")
 	}
 }

@@ -15,17 +15,18 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/tier"
 )
 
 // Clients give up while the nodes still work on their requests, so old requests and replies arrive during new ones. The test
 // listens at the nodes. That narrows each operation's interval, and includes the responses that no client waits for.
 // A set hides a second execution, and all sets have the same result. So clients also swap values and append records.
-func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
+func TestSampledAnAbandonedRequestAffectsNoOther(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		runs, abandoned, answered, late := 0, 0, 0, 0
-		seeds := 12
+		seeds := tier.Sample(4, 12)
 		if a.Protocol.Store == spec.StoreRegisters {
-			seeds = 60 // They cannot append, and few swaps succeed.
+			seeds *= 5 // They cannot append, and few swaps succeed.
 		}
 		forRandomRuns(t, a.Protocol, uint64(seeds), func(t *testing.T, _ sim.Config, s scenario.Script) {
 			s = withImpatientClients(t, a.Protocol, s)

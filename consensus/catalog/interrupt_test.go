@@ -25,7 +25,7 @@ import (
 // restore the order of their messages themselves, with package stream.
 func TestSampledInterruptWhatIsHalfDone(t *testing.T) {
 	threshold.Shrink(t)
-	runs := tier.Scaled(t, tier.Sample(20, 200), 2000)
+	runs := tier.Scaled(t, tier.Sample(10, 200), 2000)
 	for _, a := range catalog.Algorithms() {
 		t.Run(a.Protocol.Name, func(t *testing.T) {
 			counts := &interruptionCounts{sent: map[messageClass]int64{}, deliveredLate: map[consensus.MessageKind]int{}}

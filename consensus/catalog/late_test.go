@@ -16,8 +16,8 @@ import (
 // A node that regains the lead reuses its log indexes and numbers its heartbeats afresh, so a reply from its earlier term
 // can look like the one that it waits for. The World's duplicates never arrive that late. Here they do, while the lead
 // changes hands. The test also stops the run regularly, and tries all old messages on a clone of the leader.
-func TestVeryLateMessagesDecideNothing(t *testing.T) {
-	seeds := tier.Scaled(t, uint64(4), 40)
+func TestSampledVeryLateMessagesDecideNothing(t *testing.T) {
+	seeds := tier.Scaled(t, tier.Sample[uint64](2, 4), 40)
 	for _, a := range catalog.Algorithms() {
 		for _, v := range variants(a.Protocol) {
 			t.Run(a.Protocol.Name+"/"+v.Name, func(t *testing.T) {

@@ -52,11 +52,11 @@ func faultyRun(engine string, machine *consensus.MachineInfo, seed uint64) scena
 	return s
 }
 
-// TestMachinesUnderRandomFaults runs each machine on each engine under faults. To its clients the cluster
+// TestSampledMachinesUnderRandomFaults runs each machine on each engine under faults. To its clients the cluster
 // behaves like one machine, so nothing that was acknowledged is lost. The replicas are equal.
-func TestMachinesUnderRandomFaults(t *testing.T) {
+func TestSampledMachinesUnderRandomFaults(t *testing.T) {
 	for _, m := range machines(t) {
-		seeds := uint64(4)
+		seeds := tier.Sample[uint64](2, 4)
 		if m.Info.Service.Name != "" {
 			seeds = 40 // a client must pause at the right moment
 		}

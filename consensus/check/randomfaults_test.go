@@ -2,7 +2,6 @@ package check_test
 
 import (
 	"cmp"
-	"runtime"
 	"slices"
 	"testing"
 
@@ -14,6 +13,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/tier"
 )
 
 // faultyRun makes a run of a small Raft cluster with many faults: nodes crash, restart, time
@@ -119,11 +119,8 @@ func violations(t testing.TB, s scenario.Script) (found []trace.Event, entries i
 }
 
 // A Raft cluster keeps its invariants under random faults.
-func TestRaftHoldsUnderRandomFaults(t *testing.T) {
-	p, applied, faultyRuns := raft.Algorithm().Protocol, 0, 1000
-	if runtime.GOARCH == "wasm" { // the digests say that the runs are the same
-		faultyRuns = 200
-	}
+func TestSampledRaftHoldsUnderRandomFaults(t *testing.T) {
+	p, applied, faultyRuns := raft.Algorithm().Protocol, 0, tier.Sample(200, 1000)
 	for seed := range uint64(faultyRuns) {
 		s := faultyRun(seed)
 		found, entries := violations(t, s)

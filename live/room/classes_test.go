@@ -17,11 +17,11 @@ import (
 	"parley/live/frame"
 )
 
-// TestRandomClasses plays random classes, each of which can be an hour long, without waiting: members join, answer in
+// TestSampledRandomClasses plays random classes, each of which can be an hour long, without waiting: members join, answer in
 // time, late, wrongly or never, sleep, leave and return; the teacher reloads the page, loads the next lesson, and presses
 // everything; the server is killed. In all of them the rules of school hold. The soak tier plays thousands.
-func TestRandomClasses(t *testing.T) {
-	classes := tier.Scaled(t, uint64(16), 3000)
+func TestSampledRandomClasses(t *testing.T) {
+	classes := tier.Scaled(t, tier.Sample[uint64](6, 16), 3000)
 	lessons := raftLessons(t)
 	var next, ends atomic.Uint64
 	var all sync.WaitGroup

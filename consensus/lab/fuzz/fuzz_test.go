@@ -55,9 +55,9 @@ func TestExtendedEachRuleIsNeeded(t *testing.T) {
 	}
 }
 
-// TestRulesSuffice finds nothing while all rules are on.
-func TestRulesSuffice(t *testing.T) {
-	runs := tier.Scaled(t, 40, 8000)
+// TestSampledRulesSuffice finds nothing while all rules are on.
+func TestSampledRulesSuffice(t *testing.T) {
+	runs := tier.Scaled(t, tier.Sample(20, 40), 8000)
 	for _, p := range catalog.Known().Protocols {
 		if !p.IsSafe() {
 			continue

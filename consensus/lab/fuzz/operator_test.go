@@ -160,7 +160,7 @@ var events = flag.Int("events", 0, "let TestAllOfRaft go on for so many events")
 // so it has right clocks. Every ninth also walks, which gives far fewer events in the same time.
 func TestAllOfRaft(t *testing.T) {
 	if *events == 0 {
-		t.Skip("it needs -events; TestRulesSuffice is its short form")
+		t.Skip("it needs -events; TestSampledRulesSuffice is its short form")
 	}
 	var searches, runs, seen atomic.Int64
 	var all sync.WaitGroup

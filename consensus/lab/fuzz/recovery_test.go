@@ -13,11 +13,11 @@ import (
 	"parley/internal/tier"
 )
 
-var firstSeed = flag.Uint64("first-seed", 1, "the seed of the first search in TestRecovery")
+var firstSeed = flag.Uint64("first-seed", 1, "the seed of the first search in TestSampledRecovery")
 
 // Under random faults, options and operators, no invariant breaks, and no stall is unexplained.
-func TestRecovery(t *testing.T) {
-	wanted := tier.Scaled(t, 80, 1000)
+func TestSampledRecovery(t *testing.T) {
+	wanted := tier.Scaled(t, tier.Sample(30, 80), 1000)
 	for _, p := range catalog.Known().Protocols {
 		if !p.IsSafe() {
 			continue
@@ -55,7 +55,7 @@ func TestRecovery(t *testing.T) {
 }
 
 // No stall is unexplained with an appointed leader either. Its settings may permit data loss, which would end the campaigns
-// of TestRecovery early, so these runs look only for stalls. Half of them keep damage that could explain one.
+// of TestSampledRecovery early, so these runs look only for stalls. Half of them keep damage that could explain one.
 func TestExtendedRecoveryWithAppointedLeader(t *testing.T) {
 	tier.Extended.Require(t)
 	runs := tier.Scaled(t, 200, 10_000)

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"flag"
+	"maps"
 	"os"
 	"reflect"
 	"slices"
@@ -53,12 +54,13 @@ func correctEngines(t *testing.T) map[string]scenario.Setup {
 	return all
 }
 
-// TestNoFalseAlarm also checks that the test cases reach their situations, and that no clue accuses a correct engine.
-func TestNoFalseAlarm(t *testing.T) {
-	for name, setup := range correctEngines(t) {
+// TestSampledNoFalseAlarm also checks that the test cases reach their situations, and that no clue accuses a correct engine.
+func TestSampledNoFalseAlarm(t *testing.T) {
+	engines := correctEngines(t)
+	for _, name := range tier.Sample([]string{"etcd", "engine multipaxos", "student silent"}, slices.Sorted(maps.Keys(engines))) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			j, rounds := must(New(setup)), tier.Scaled(t, 1, 10)
+			j, rounds := must(New(engines[name])), tier.Scaled(t, 1, 10)
 			for i, info := range j.listTests(rounds) {
 				if wanted := info.ID != "snapshots" || strings.Contains(name, "snapshot"); wanted != (info.SkipReason == "") {
 					t.Errorf("%s: skipped because %q", info.ID, info.SkipReason)

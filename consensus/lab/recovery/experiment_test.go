@@ -80,12 +80,13 @@ var stallsWithout = map[string]string{
 	"tendermint.valid-value":      "nodes 4; clients 4; seed 11; pace 20/s; loss 30%; at 1s crash n4; at 1s loss 0%",
 }
 
-func TestAStallThatARuleWouldCureIsNeverAllowed(t *testing.T) {
+func TestSampledAStallThatARuleWouldCureIsNeverAllowed(t *testing.T) {
 	if !tier.Soak.Enabled() {
 		defer func(n int) { eventBudget = n }(eventBudget)
 		eventBudget = 50_000
 	}
-	for _, p := range catalog.Known().Protocols {
+	protocols := catalog.Known().Protocols
+	for _, p := range tier.Sample(protocols[:3], protocols) {
 		for _, r := range p.Rules {
 			if r.NeededForLiveness {
 				t.Run(r.ID, func(t *testing.T) { testStallsWithout(t, p, r.ID) })

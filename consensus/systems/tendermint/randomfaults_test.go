@@ -113,8 +113,8 @@ func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *spec.Prot
 
 // With up to f Byzantine nodes, agreement and validity hold after every event, clients get the responses of one
 // machine, and no honest node is accused. After the faults, every honest node goes on deciding.
-func TestRandomFaults(t *testing.T) {
-	wanted := tier.Scaled(t, 2_000_000, 100_000_000)
+func TestSampledRandomFaults(t *testing.T) {
+	wanted := tier.Scaled(t, tier.Sample(600_000, 2_000_000), 100_000_000)
 	var runs, events, lies, proofs, decisions int
 	var longest consensus.Duration
 	for seed := uint64(1); events < wanted; seed++ {
@@ -172,9 +172,9 @@ func TestRandomFaults(t *testing.T) {
 }
 
 // With f+1 Byzantine nodes agreement can break. Then the votes of all nodes prove f+1 nodes guilty, and no honest one.
-func TestMoreByzantineNodesAreFoundOut(t *testing.T) {
+func TestSampledMoreByzantineNodesAreFoundOut(t *testing.T) {
 	for _, nodes := range []int{4, 7} {
-		broken, wanted := 0, tier.Scaled(t, 3, 30)
+		broken, wanted := 0, tier.Scaled(t, tier.Sample(1, 3), 30)
 		for seed := uint64(1); broken < wanted; seed++ {
 			if seed > 300*uint64(wanted) {
 				t.Fatalf("%d nodes: agreement broke only %d times", nodes, broken)

@@ -124,11 +124,12 @@ func TestRefusals(t *testing.T) {
 
 // requests returns a script that sets long values.
 func requests(n int, head string) string {
-	s := head + "\npatience 60s\nlatency 1ms jitter 0s\n"
+	var s strings.Builder
+	s.WriteString(head + "\npatience 60s\nlatency 1ms jitter 0s\n")
 	for i := range n {
-		s += fmt.Sprintf("at %dms request c%d: set k%d %s\n", 400+i, i%32+1, i, strings.Repeat("y", 1000))
+		fmt.Fprintf(&s, "at %dms request c%d: set k%d %s\n", 400+i, i%32+1, i, strings.Repeat("y", 1000))
 	}
-	return s
+	return s.String()
 }
 
 // TestHostile asks for pictures of runs that cost as much as a link can ask for. Each of these
@@ -136,9 +137,10 @@ func requests(n int, head string) string {
 // run is given up early.
 func TestHostile(t *testing.T) {
 	const busy = "nodes 16\nclients 32\npace 100000/s\n"
-	restarts := requests(400, "nodes 16\nclients 32\noption max-bytes 524288")
+	var restarts strings.Builder
+	restarts.WriteString(requests(400, "nodes 16\nclients 32\noption max-bytes 524288"))
 	for i := range 4000 {
-		restarts += fmt.Sprintf("at %dus crash n1\nat %dus restart n1\n", 1_500_000+i*100, 1_500_050+i*100)
+		fmt.Fprintf(&restarts, "at %dus crash n1\nat %dus restart n1\n", 1_500_000+i*100, 1_500_050+i*100)
 	}
 	for name, script := range map[string]string{
 		"many messages under way": busy + "latency 60s",
@@ -150,7 +152,7 @@ func TestHostile(t *testing.T) {
 		"many nodes":              "nodes 100\n" + "latency 60s",
 		"long values":             requests(900, "nodes 16\nclients 32\noption max-bytes 524288\noption inflight 16\noption max-entries 1024"),
 		"long values lost":        requests(900, "engine multipaxos\nnodes 16\nclients 32\nloss 50%"),
-		"a long disk read often":  restarts,
+		"a long disk read often":  restarts.String(),
 	} {
 		s := parse(t, script)
 		for _, look := range []Options{{}, {View: "logs"}, {View: "timeline"}, {View: "timeline", Moment: "1.9s"}, {View: "ring", Moment: "3600s"}} {

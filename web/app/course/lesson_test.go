@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/tier"
 	"parley/web/app/figure"
 	"parley/web/app/page"
 	"parley/web/app/page/pagetest"
@@ -333,10 +334,10 @@ func TestProgressBeyondTheEndResumesAtTheLastStep(t *testing.T) {
 	pagetest.Expect(t, "the step", p.Course.Lesson().StepIndex+1, 6)
 }
 
-// TestImpatientReaders goes to other steps and lessons at any moment, also while a run is being opened.
-func TestImpatientReaders(t *testing.T) {
+// TestSampledImpatientReaders goes to other steps and lessons at any moment, also while a run is being opened.
+func TestSampledImpatientReaders(t *testing.T) {
 	names := []string{"leader-election", "leader-crash", "two-leaders", "all-candidates"}
-	for seed := range uint64(20) {
+	for seed := range tier.Sample[uint64](4, 20) {
 		random := consensus.Rand(seed)
 		p, _ := pagetest.Learn(t, "learn/"+names[seed%4], pagetest.Storage{})
 		for range 150 {

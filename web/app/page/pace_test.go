@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/internal/tier"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
 )
@@ -75,8 +76,9 @@ func advancesTakeover(s *player.Side, e *trace.Event) bool {
 	return (isCandidate(e.Node) || isCandidate(e.Peer)) && s.Run.Index.CauseOf(e.ID) != 0 && !s.Run.IsHeartbeat(e.ID)
 }
 
-func TestSomethingHappensEveryThreeSeconds(t *testing.T) {
-	for _, algorithm := range pagetest.Open(t, nil).Player.OfferedAlgorithms {
+func TestSampledSomethingHappensEveryThreeSeconds(t *testing.T) {
+	offered := pagetest.Open(t, nil).Player.OfferedAlgorithms
+	for _, algorithm := range tier.Sample([]string{"raft", "synod"}, offered) {
 		var cases int
 		var worst consensus.Duration
 		for _, first := range mainButtons {

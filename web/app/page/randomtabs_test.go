@@ -67,9 +67,9 @@ var openTab = tool{
 }
 
 // Random visitors move nodes into tabs and back, and use the tools of the playground from any tab.
-func TestRandomVisitorsWithTabs(t *testing.T) {
+func TestSampledRandomVisitorsWithTabs(t *testing.T) {
 	protocols, rounds := catalog.Known().Protocols, tier.Scaled(t, 1, 20)
-	for seed := range rounds * len(protocols) {
+	for seed := range tier.Sample(4, rounds*len(protocols)) {
 		engine := protocols[seed%len(protocols)].Name
 		t.Run(fmt.Sprint(seed, "-", engine), func(t *testing.T) {
 			random := consensus.Rand(consensus.Mix(uint64(seed)))

@@ -102,8 +102,8 @@ func pressIfOffered(button string) func(*journey) bool {
 }
 
 func TestSampledJourney(t *testing.T) {
-	// Each journey goes on to a second mode, so the sample visits six.
-	firstModes := tier.Sample([]string{"compare", "lesson", "one tab"}, slices.Sorted(maps.Keys(modes)))
+	// Each journey goes on to a second mode, so the sample visits four.
+	firstModes := tier.Sample([]string{"lesson", "one tab"}, slices.Sorted(maps.Keys(modes)))
 	for _, algorithm := range tier.Sample([]string{"raft"}, presenter.MainAlgorithms("synod")) {
 		for _, name := range firstModes {
 			t.Run(algorithm+"/"+name, func(t *testing.T) { travel(t, algorithm, name, allSteps) })
@@ -111,8 +111,9 @@ func TestSampledJourney(t *testing.T) {
 	}
 }
 
-func TestMainButtonsOfEveryAlgorithm(t *testing.T) {
-	for _, p := range catalog.Known().Protocols {
+func TestSampledMainButtonsOfEveryAlgorithm(t *testing.T) {
+	protocols := catalog.Known().Protocols
+	for _, p := range tier.Sample(protocols[:4], protocols) {
 		t.Run(p.Name, func(t *testing.T) { travel(t, p.Name, "one tab", mainSteps) })
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/presenter"
@@ -19,7 +20,7 @@ import (
 const ms = consensus.Millisecond
 
 // The data that the view replays from the trace is the data in the engines' own machines.
-func TestCopiesEqualTheEnginesMachines(t *testing.T) {
+func TestSampledCopiesEqualTheEnginesMachines(t *testing.T) {
 	const faults = `
 nodes 4
 clients 3
@@ -39,7 +40,7 @@ at 2.1s restart n2
 			engines = append(engines, p.Name)
 		}
 	}
-	for _, engine := range engines {
+	for _, engine := range tier.Sample(engines[:3], engines) {
 		for seed, machine := range catalog.Known().Machines {
 			r := viewtest.Open(t, "engine "+engine+"\nmachine "+machine.Name+"\nseed "+strconv.Itoa(seed+1)+faults)
 			shown := map[int][]view.Copy{}

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/lab/fuzz"
 	"parley/internal/threshold"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/inspect"
@@ -20,10 +21,10 @@ import (
 
 // One Run receives its events as they happen, so it cannot know the future. Another has the whole trace and many
 // checkpoints, and visits the same moments in random order.
-func TestSeekingShowsTheSameAsPlaying(t *testing.T) {
+func TestSampledSeekingShowsTheSameAsPlaying(t *testing.T) {
 	threshold.Shrink(t)
 	for _, a := range catalog.Algorithms() {
-		for seed := range uint64(4) {
+		for seed := range tier.Sample[uint64](1, 4) {
 			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
 				setup := catalogtest.Setup(a.Protocol)
 				s, err := fuzz.RandomFaults(setup, seed)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
@@ -184,9 +185,9 @@ func TestLostMessageIsStruckThroughAndFades(t *testing.T) {
 	}
 }
 
-func TestPickOnTheRing(t *testing.T) {
+func TestSampledPickOnTheRing(t *testing.T) {
 	for _, name := range []string{"faults", "election9", "crowd", "work"} {
-		for _, size := range scenetest.Sizes[:6] {
+		for _, size := range tier.Sample(scenetest.Sizes[3:4], scenetest.Sizes[:6]) {
 			s := scenetest.SceneOf(t, name)
 			var r cluster.Picture
 			l := r.Prepare(nil, size[0], size[1], &s)

@@ -81,7 +81,7 @@ func journey(t *testing.T, engine string, seed int) (run *view.Run, rests []cons
 func TestSampledJourneysAreCalm(t *testing.T) {
 	journeyCount, returnCounts := 0, make([]int, len(screens))
 	for _, engine := range []string{"multipaxos", "raft"} {
-		for _, seed := range tier.Sample([]int{1, 5}, []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}) {
+		for _, seed := range tier.Sample([]int{1}, []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}) {
 			run, rests := journey(t, engine, seed)
 			journeyCount++
 			for i, size := range screens {
@@ -108,13 +108,13 @@ func TestTheDuelIsCalm(t *testing.T) {
 	}
 }
 
-func TestEveryAlgorithmFoldsOnlyDownward(t *testing.T) {
+func TestSampledEveryAlgorithmFoldsOnlyDownward(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		script := fmt.Sprintf("engine %s\npace 3/s\nat 700ms crash n2\nat 1200ms restart n2\nat 1600ms partition n1\nat 2200ms heal all", a.Protocol.Name)
 		if _, folds := presenter.For(a.Protocol).(rounds.Presenter); folds {
 			t.Run(a.Protocol.Name, func(t *testing.T) {
 				run := viewtest.Open(t, script).Until(3000 * ms).Run
-				for _, size := range screens {
+				for _, size := range tier.Sample(screens[:1], screens) {
 					checkPlayback(t, run, size, []consensus.Time{690 * ms, 1190 * ms, 1590 * ms, 2190 * ms, 3000 * ms})
 				}
 			})

@@ -133,7 +133,7 @@ func TestLabelsSayWhy(t *testing.T) {
 
 func TestSampledRandomRunsAreLegibleAndSeekable(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
-		for seed := range tier.Sample[uint64](2, 4) {
+		for seed := range tier.Sample[uint64](1, 4) {
 			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
 				setup := catalogtest.Setup(a.Protocol)
 				script, err := fuzz.RandomFaults(setup, seed)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/display"
@@ -44,7 +45,7 @@ func withWrites(actions ...string) string {
 	return script + "at 1s request c1: set y 1\nat 1300ms request c1: set z 1\n"
 }
 
-func TestAShortStoryShowsNoFaultWithoutItsRepair(t *testing.T) {
+func TestSampledAShortStoryShowsNoFaultWithoutItsRepair(t *testing.T) {
 	for name, c := range map[string]struct {
 		script  string
 		repairs [][2]string // a fault, and a repair of it
@@ -81,7 +82,7 @@ func TestAShortStoryShowsNoFaultWithoutItsRepair(t *testing.T) {
 			}
 			for _, lang := range []string{"en", "zh"} {
 				s.Run.SetLanguage(texts.For(lang))
-				for h := 84.; h < 500; h += 14 {
+				for h := 84.; h < 500; h += tier.Sample(42., 14.) {
 					unselected, _ := storyOf(t, &ls, s, h, 0)
 					for _, selected := range append([]int{0}, all...) {
 						shown, got := storyOf(t, &ls, s, h, selected)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/internal/stray"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/display"
@@ -26,12 +27,15 @@ func readScenario(t *testing.T, name string) string {
 	return string(text)
 }
 
-func TestScenariosAreLegibleAndShowTheHarm(t *testing.T) {
+func TestSampledScenariosAreLegibleAndShowTheHarm(t *testing.T) {
 	files, err := fs.Glob(stray.Hide(os.DirFS(scenarioDir)), "*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range files {
+
+	stride := tier.Sample(5, 1)
+	for i := 0; i < len(files); i += stride {
+		file := files[i]
 		t.Run(file, func(t *testing.T) {
 			run, end := viewtest.Play(t, readScenario(t, file))
 			s := scene.Still(run, run.CursorAt(end))

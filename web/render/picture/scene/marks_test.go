@@ -10,6 +10,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/spec"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
@@ -79,7 +80,7 @@ func solidLabels(shapes []display.Shape) (labels []string) {
 	return labels
 }
 
-func TestSolidMeansDecided(t *testing.T) {
+func TestSampledSolidMeansDecided(t *testing.T) {
 	const end, step = 300 * consensus.Millisecond, 5 * consensus.Millisecond
 	const write = "\nat 50ms request c1 via n1: set x red\n"
 	for script, pictures := range map[string]string{
@@ -94,7 +95,7 @@ func TestSolidMeansDecided(t *testing.T) {
 		for name := range strings.FieldsSeq(pictures) {
 			becomesSolid := false
 			for at := step; at < end; at += step {
-				for _, size := range phoneAndLaptop {
+				for _, size := range tier.Sample(phoneAndLaptop[2:], phoneAndLaptop) {
 					for _, label := range solidLabels(drawStill(name, run, at, size)) {
 						isValue := strings.HasSuffix(label, "red") || strings.Contains(label, "red ")
 						becomesSolid = becomesSolid || isValue

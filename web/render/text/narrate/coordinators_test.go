@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/inspect"
@@ -118,12 +119,12 @@ func TestUnmetConditionsAreNamed(t *testing.T) {
 	}
 }
 
-func TestCoordinatorsAreNotToldAsConsensus(t *testing.T) {
+func TestSampledCoordinatorsAreNotToldAsConsensus(t *testing.T) {
 	foreign := regexp.MustCompile(`(?i).{0,40}(‹|vote|elect|commit|leader|ballot|promis|propos|accept|chosen|agreed|\blog\b).{0,40}`)
 	r := viewtest.Open(t, quorumSetup+"pace 30/s loss 20%\nat 0s clock n1 offset 1s drift 0ppm\nat 300ms crash n1\n"+
 		"at 400ms partition n2\nat 900ms restart n1\nat 900ms heal all\nat 1s option ask-first on\n").Until(2000 * ms)
 	seen := map[string]bool{}
-	for i := range r.Run.Len() {
+	for i := 0; i < r.Run.Len(); i += tier.Sample(5, 1) {
 		at := r.Run.CursorAfter(i + 1)
 		text := fmt.Sprintln(narrate.Sentence(r.Run, i), narrate.Headline(r.Run, at), inspect.Pick(r.Run, at, view.Pick{Node: 2}, nil),
 			narrate.WaitsFor(r.Run, at, view.Pick{Node: 2}))

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/catalog/library"
 	"parley/consensus/lab/fuzz"
+	"parley/internal/tier"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/presenter"
@@ -32,12 +33,12 @@ func play(t *testing.T, name string) *view.Run {
 	return run
 }
 
-func TestRandomRuns(t *testing.T) {
+func TestSampledRandomRuns(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		if _, folds := presenter.For(a.Protocol).(rounds.Presenter); !folds {
 			continue
 		}
-		for seed := range uint64(12) {
+		for seed := range tier.Sample[uint64](1, 12) {
 			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
 				script, err := fuzz.RandomFaults(catalogtest.Setup(a.Protocol), seed)
 				if err != nil {
