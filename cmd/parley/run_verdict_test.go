@@ -46,7 +46,7 @@ func TestVerdictAfterWipingEveryDisk(t *testing.T) {
 
 func TestSampledCommandLinePageAndWhatIfAgree(t *testing.T) {
 	runs := tier.Scaled(t, 1, 20)
-	stride := tier.Sample[uint64](4, 1) // The sample still has each machine, and each algorithm that takes any.
+	stride := tier.Sample[uint64](4, 1) // That leaves two machines for each algorithm that runs all of them.
 	seed, compared, seen := uint64(0), 0, map[verdict.Status]int{}
 	for _, p := range catalog.Known().Protocols {
 		for _, m := range catalog.Known().Machines {

@@ -17,7 +17,8 @@ var firstSeed = flag.Uint64("first-seed", 1, "the seed of the first search in Te
 
 // Under random faults, options and operators, no invariant breaks, and no stall is unexplained.
 func TestSampledRecovery(t *testing.T) {
-	wanted := tier.Scaled(t, tier.Sample(30, 80), 1000)
+	full := tier.Scaled(t, 80, 1000)
+	wanted, runsPerSeed := tier.Sample(30, full), min(full/10, 100)
 	for _, p := range catalog.Known().Protocols {
 		if !p.IsSafe() {
 			continue
@@ -31,7 +32,7 @@ func TestSampledRecovery(t *testing.T) {
 					t.Fatal(err)
 				}
 				h.usesWalker, h.durationMin = false, 400*ms
-				for h.RunCount < min(wanted/10, 100) && h.lastFinding == nil || h.shrinker != nil {
+				for h.RunCount < runsPerSeed && h.lastFinding == nil || h.shrinker != nil {
 					if err := h.Next(); err != nil {
 						t.Fatal(err)
 					}
