@@ -23,7 +23,7 @@
 //
 // A node that writes to its disk is blocked. Messages that arrive wait in its inbox. What the node
 // sends leaves it when the write is durable. So everything that the trace shows about a node is
-// also on its disk, and no check has to consider unwritten state.
+// also on its disk, and no check has to consider unwritten state. (A crash during the write shows what may have survived it.)
 // The exception is an engine that sets Effects.AsyncWrite: then the World does not wait.
 // A leader can do that safely if it lets the World confirm the write. Any other engine sets it only
 // when its rule to persist first is switched off, and a crash then shows why that rule is needed.
