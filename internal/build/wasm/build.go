@@ -64,7 +64,7 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 type step func(module []byte) ([]byte, error)
 
 // testedReleases lists the releases of Go whose runtime tables we trim. Add one after `make newest` has passed with it.
-var testedReleases = []string{"go1.26"}
+var testedReleases = []string{"go1.26", "go1.27"}
 
 // trimmingFor returns the step that trims the tables of a version of Go, such as "go1.26.8". That step checks the shape
 // of the tables, but cannot notice an index that has changed its meaning. So it fails for an untested release.
