@@ -115,11 +115,11 @@ func (w *Workspace) ShareSide(s *player.Side) {
 	w.Share.OpenForRun(w.linkEnd(), w.Store.showsOwnRun())
 }
 
-// linkEnd returns the moment up to which a link holds the run. The playground computes a script to its last line when it
-// opens it. In tabs, the run only gets there by playing.
+// linkEnd returns the moment up to which a link holds the run. That includes the lines of the script that have not been
+// played yet, because playback can reach them while the dialog is open.
 func (w *Workspace) linkEnd() consensus.Time {
 	frontier := w.ShownVersion().Goal.Frontier
-	if inTabs := w.Traits().CanEdit && !w.Traits().CanSimulate; !inTabs {
+	if !w.Traits().CanEdit {
 		return frontier
 	}
 
