@@ -184,6 +184,20 @@ func checkReload(p *pagetest.Visitor) {
 	}
 }
 
+// A new run comes with a request, which playback can reach while the dialog is open.
+func TestALinkHasTheRequestThatIsYetToCome(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 3\nclients 2\n", 200*ms)
+	p.Acted(p.NewRuns.RestartWithSameSeed)
+	pressShare(p)
+	p.Acted(func() {
+		p.Player.Show(400 * ms)
+		p.Player.ComputeAhead()
+	})
+
+	pagetest.Expect(t, "a link is on offer", p.Share.IsOpen && p.Share.HasLink, true)
+	checkOfferedLink(p)
+}
+
 // pressShare opens the Share dialog, and leaves it open.
 func pressShare(p *pagetest.Visitor) {
 	if !p.Share.IsOpen {
