@@ -63,6 +63,17 @@ func (d *driver) choose(n int) int {
 // chooseClusterSize returns 3 or 5, depending on the variant.
 func (d *driver) chooseClusterSize() int { return 3 + 2*d.choose(2) }
 
+// chooseDelay returns a long delay for a message, or one that is short enough for an RPC, depending on the variant.
+// A call in a 6.5840 lab gives up after 2.3 s and never sees a later reply, but a slow engine needs the long delay to
+// get into the situation that is tested.
+func (d *driver) chooseDelay(long consensus.Duration) consensus.Duration {
+	const rpcDelayMax = 2 * consensus.Second
+	if d.choose(2) == 1 {
+		return min(long, rpcDelayMax)
+	}
+	return long
+}
+
 func (d *driver) start(nodeCount int) {
 	d.setup.Nodes = nodeCount
 	if r, err := d.judge.newRun(scenario.Script{Setup: d.setup}); err != nil {

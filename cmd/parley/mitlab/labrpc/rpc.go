@@ -20,7 +20,8 @@ const (
 	flagReply, flagYes, flagNo, flagCommands                   = 1, 2, 4, 8
 )
 
-// callTimeout is a little more than the longest time for which the lab's network delays a reply.
+// callTimeout is a little more than the longest time for which the lab's network delays a reply. It must stay above
+// the judge's short delays; see chooseDelay there.
 const callTimeout = 2300 * time.Millisecond
 
 // ClientEnd sends calls to one peer.
