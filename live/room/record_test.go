@@ -63,6 +63,7 @@ func TestDamagedRecords(t *testing.T) {
 	if _, err := Restore(l.c, roomID, unreadable.encode(), l.now); err == nil || !strings.Contains(err.Error(), "read the room's script") {
 		t.Errorf("an unreadable script: got %v", err)
 	}
+	l.c.OnReplayFailed = nil
 	for name, damage := range map[string]func(*roomRecord){
 		"an unreadable action": func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
 		"another digest":       func(rec *roomRecord) { rec.Digest++ },
@@ -118,6 +119,7 @@ func TestALobbyIsStored(t *testing.T) {
 // again with the same people, and their tabs run its nodes.
 func TestARunOfAnotherVersionBeginsAnew(t *testing.T) {
 	l, tabs := class(t, classScript, 32)
+	l.c.OnReplayFailed = nil
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second)
@@ -336,6 +338,7 @@ func TestAnAddedNodeHasASeat(t *testing.T) {
 // If another version has left a run, the room begins it again with nothing of its course.
 func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
 	l, ada, _, _ := lessonRoom(t)
+	l.c.OnReplayFailed = nil
 	l.pose(ada, 1)
 	rec, _ := decodeRecord(l.room.Stop(l.now))
 	rec.Digest++

@@ -58,6 +58,7 @@ func newLab(t tb, script string, seed uint64) *lab {
 	t.Helper()
 	l := &lab{t: t, draw: consensus.Rand(seed), now: 1_000_000 * Second}
 	l.c = Config{Limits: DefaultLimits()}
+	l.c.OnReplayFailed = func(err error) { t.Errorf("a stored room does not replay: %v", err) }
 	l.owner = NewToken()
 	r, err := New(l.c, roomID, script, l.owner, l.now)
 	if err != nil {

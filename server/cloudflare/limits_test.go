@@ -310,10 +310,10 @@ func TestACreatorsWorldsShareOneRate(t *testing.T) {
 	t.Logf("%d of %d", events, allowed)
 }
 
-// stoppedRoom returns the ID of a stored room, and a Worker that has not restored it yet.
-func stoppedRoom(t *testing.T, build string) (l *Local, id string) {
+// stoppedRoom returns the ID of a stored room, and the options of a Worker that will find it.
+func stoppedRoom(t *testing.T, build string) (options Options, id string) {
 	t.Helper()
-	options := Options{Folder: build, DataFolder: t.TempDir()}
+	options = Options{Folder: build, DataFolder: t.TempDir()}
 	first := ownWith(t, options)
 	c := open(t, first.URL, 1)
 	c.play(consensus.Second)
@@ -322,14 +322,39 @@ func stoppedRoom(t *testing.T, build string) (l *Local, id string) {
 	if err := first.Kill(); err != nil {
 		t.Skip(err)
 	}
-	return ownWith(t, options), c.room
+	return options, c.room
+}
+
+func TestExtendedFailedReplayIsLogged(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+
+	// This build stores its rooms with another seed, so they replay differently.
+	const otherSeed = `Uint8Array.from(String.fromCharCode(...new Uint8Array(part(0))).replace("seed 7", "seed 8"), (c) => c.charCodeAt(0))`
+	options, id := stoppedRoom(t, editedBuild(t, "room.mjs", `first: part\(0\)`, "first: "+otherSeed))
+	l, err := Start(options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Stop() })
+	if _, err := dialRaw(t, l.URL, id, newcomer()); err != nil {
+		t.Fatal(err)
+	}
+
+	want := id[:6] + " " + replayFailure + ", which begins again: the room's run no longer matches its record"
+	for deadline := time.Now().Add(waitMax); !strings.Contains(l.Log(), want); time.Sleep(100 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("the log lacks %q:\n%s", want, l.Log())
+		}
+	}
 }
 
 // A room whose record cannot be read is kept for a while, and then removed without anybody's visit.
 func TestAFailedRoomIsRemoved(t *testing.T) {
 	tier.Soak.Require(t) // it starts two Workers
 	t.Parallel()
-	l, id := stoppedRoom(t, editedBuild(t, "room.mjs", `(?s)(failedKeepMs = )[^;]*(.*first: part\(0\))`, "${1}10_000${2}.slice(1)"))
+	options, id := stoppedRoom(t, editedBuild(t, "room.mjs", `(?s)(failedKeepMs = )[^;]*(.*first: part\(0\))`, "${1}10_000${2}.slice(1)"))
+	l := ownWith(t, options)
 	ws, err := dialRaw(t, l.URL, id, newcomer())
 	if err != nil {
 		t.Fatal(err)

@@ -240,6 +240,10 @@ export class Room extends DurableObject {
         const handle = go.call("restore", Date.now(), saved, idSize, makerSize, recordSize);
         if (handle === -Closure.otherVersion) console.error(`room ${id.slice(0, 6)} cannot be restored: ${go.text()}`);
         if (handle < 0) return -handle;
+
+        const replayError = go.text();
+        if (replayError) console.warn(`room ${id.slice(0, 6)} cannot replay its run, which begins again: ${replayError}`);
+
         this.#go = go;
         this.#handle = handle;
         this.#reattach();

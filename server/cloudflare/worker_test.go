@@ -61,12 +61,22 @@ func start(t *testing.T) *Local {
 	if shared.err != nil {
 		t.Fatal(shared.err)
 	}
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("the Worker says:\n%s", shared.Log())
-		}
-	})
+	t.Cleanup(func() { checkLog(t, shared.Local) })
 	return shared.Local
+}
+
+// replayFailure is what the Worker logs when the run of a stored room has to begin again.
+const replayFailure = "cannot replay its run"
+
+// checkLog fails if a stored room did not replay, and shows the Worker's log after any failure.
+func checkLog(t *testing.T, l *Local) {
+	t.Helper()
+	if strings.Contains(l.Log(), replayFailure) {
+		t.Error("a stored room does not replay")
+	}
+	if t.Failed() {
+		t.Logf("the Worker says:\n%s", l.Log())
+	}
 }
 
 // own returns a Worker that nobody else uses.
@@ -86,9 +96,7 @@ func ownWith(t *testing.T, options Options) *Local {
 		if err := l.Stop(); err != nil {
 			t.Error(err)
 		}
-		if t.Failed() {
-			t.Logf("the Worker says:\n%s", l.Log())
-		}
+		checkLog(t, l)
 	})
 	return l
 }

@@ -153,7 +153,8 @@ func createRoom(nowMs float64, idSize, creatorSize, scriptSize, keySize int32) i
 }
 
 // restoreRoom restores a room. The input is its ID, its creator's address and its record. It returns the handle, or the
-// negated index of one of the closures. With closureOtherVersion, the output is the error.
+// negated index of one of the closures. With closureOtherVersion, the output is the error. With a handle, it is why the
+// run had to begin again, or empty if the run was replayed.
 //
 //go:wasmexport restore
 func restoreRoom(nowMs, storedAtMs float64, idSize, creatorSize, recordSize int32) int32 {
@@ -175,6 +176,9 @@ func restoreRoom(nowMs, storedAtMs float64, idSize, creatorSize, recordSize int3
 		r.setMemory(memoryBytes, nowMs)
 		return hasRoom(handle)
 	}
+	setOutput(nil)
+	config.OnReplayFailed = func(err error) { setOutput([]byte(err.Error())) }
+
 	r.hostEffort = len(record) / room.BytesPerEffort
 	var err error
 	if r.Room, err = room.Restore(config, id, []byte(record), toRealTime(storedAtMs)); err == nil {
