@@ -165,8 +165,9 @@ func TestSlotsAgainstAPlainList(t *testing.T) {
 	}
 }
 
-// The same seed gives the same run, natively and under js/wasm. After an intended change of behavior, put the new
-// digest here, and raise Epoch if recordings of the old behavior exist.
+// The same seed gives the same run, natively and under js/wasm. Unlike the digest of a link, this hash includes
+// explanations. If it changes, run the tests of package rerun before you paste the new value: TestSentences shows a
+// changed explanation, which needs no new epoch, and TestGoldenRecordings a change of behavior, which may.
 func TestRunsAreDeterministic(t *testing.T) {
 	golden := map[string]uint64{"synod": 0xb510a77897a38c0a, "multipaxos": 0x742d2e49643186c8}
 	for _, alg := range algorithms {

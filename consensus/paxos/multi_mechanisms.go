@@ -124,7 +124,7 @@ var mechanismRules = []spec.Rule{
 		Protects:    linearizability,
 		Sentences: []string{
 			readConfirming: "{node} holds {peer}'s read {a} and sends heartbeats: a quorum must confirm that it is still the leader.",
-			readAnswered:   "{node} serves {peer}'s read {a} from its state at slot {b}: a quorum has confirmed its leadership.",
+			readAnswered:   "{node} serves {peer}'s read {a} from its state after {b} slots: a quorum has confirmed its leadership.",
 		},
 		Labels: []string{readConfirming: "read waits for a quorum", readAnswered: "a quorum confirms it leads"},
 	},
@@ -143,13 +143,13 @@ var mechanismRules = []spec.Rule{
 	{
 		ID: "lease-read", Title: "Serve reads under a lease", Source: paperLive + "section 5.2", Option: "lease-reads",
 		Description: "While its lease lasts by its own clock, the leader serves reads without asking anyone.",
-		Sentences:   []string{"{node} serves {peer}'s read {a} locally, from its state at slot {b}: by its own clock, its lease has {c} ms left."},
+		Sentences:   []string{"{node} serves {peer}'s read {a} locally, from its state after {b} slots: by its own clock, its lease has {c} ms left."},
 		Labels:      []string{"holds the lease"},
 	},
 	{
 		ID: "local-read", Title: "Read locally (unsafe)", Source: paperLive + "section 5.2", Option: "local-reads",
 		Description: "A node serves a read from its own state immediately. It cannot know whether that state is current.",
-		Sentences:   []string{"{node} serves {peer}'s read {a} from its own state at slot {b}, without checking with anyone. This is unsafe: the state may be stale."},
+		Sentences:   []string{"{node} serves {peer}'s read {a} from its own state after {b} slots, without checking with anyone. This is unsafe: the state may be stale."},
 		Labels:      []string{"reads its own copy"},
 	},
 	{
@@ -179,8 +179,8 @@ var mechanismRules = []spec.Rule{
 		Protects:    agreement, Switchable: true,
 		WhenOff: "A compacted slot looks empty in phase 1. The new leader takes it to be free, and gets a second value chosen there.",
 		Sentences: []string{
-			compactedReported: "{node} has discarded slots {a} to {b}, and tells {peer} that they are chosen.",
-			compactedOff:      "{node} has discarded slots {a} to {b}, and lets {peer} believe that they are empty: the rule is off.",
+			compactedReported: "{node} has discarded slots {range}, and tells {peer} that everything up to there is chosen.",
+			compactedOff:      "{node} has discarded slots {range}, and lets {peer} believe that it has accepted nothing there: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << compactedOff,
 	},

@@ -119,7 +119,7 @@ var leaderRules = []spec.Rule{
 		Source:      paperSimple + "section 3; " + paperModerate + "Figures 6 and 7",
 		Description: "A leader runs phase 1 once for all slots. After that, each slot takes one round trip.",
 		Sentences: []string{
-			onePhase1FoundValues: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report that all slots up to {b} are chosen, and accepted values in {c} later slots.",
+			onePhase1FoundValues: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. Slot {b:next} is the first that is not known to be chosen. From there on, it has {c} slots to re-propose.",
 			onePhase1NoValues:    "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. It has nothing to re-propose there.",
 		},
 	},
@@ -134,8 +134,8 @@ var leaderRules = []spec.Rule{
 		ID: "heartbeat", Title: "Heartbeats", Source: paperModerate + "section 3",
 		Description: "A leader sends heartbeats at regular intervals. They also say how far the log is chosen.",
 		Sentences: []string{
-			heartbeatSent:     "{node} sends heartbeats as the leader: all slots up to {a} are chosen.",
-			heartbeatReceived: "{node} hears from its leader {peer}: all slots up to {a} are chosen.",
+			heartbeatSent:     "{node} sends heartbeats as the leader: its first unchosen slot is {a:next}.",
+			heartbeatReceived: "{node} hears from its leader {peer}, whose first unchosen slot is {a:next}.",
 		},
 		QuietOutcomes: 1<<heartbeatSent | 1<<heartbeatReceived,
 	},
@@ -155,7 +155,7 @@ var leaderRules = []spec.Rule{
 		ID: "catch-up", Title: "New leaders catch up", Source: paperModerate + "section 4.2",
 		Description: "A new leader fetches the values chosen under earlier leaders from the nodes that know them.",
 		Sentences: []string{
-			catchUpAsks:     "{node} is missing the chosen values of slots {a} to {b} and asks {peer} for them.",
+			catchUpAsks:     "{node} does not know what is chosen in slots {range}, and asks {peer}.",
 			catchUpRestarts: "{node} cannot get the chosen values from slot {a} on and starts phase 1 again.",
 		},
 		Labels: []string{catchUpAsks: "lacks slot {a}"},

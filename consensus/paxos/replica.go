@@ -245,6 +245,9 @@ func (r *replica) finishRestart(d *Disk, diskBytes, validBytes int, err error, o
 func (r *replica) adoptHighest(
 	highest *consensus.Entry, slot consensus.Index, from consensus.NodeID, e consensus.Entry, out *consensus.Effects,
 ) {
+	// Several acceptors may report one proposal. Then it makes no difference whether the rule is on.
+	isSameProposal := e.Term == highest.Term && sameValue(e, *highest)
+
 	switch {
 	case e.Term > highest.Term:
 		outcome := highestTaken
@@ -253,7 +256,7 @@ func (r *replica) adoptHighest(
 		}
 		out.Fire(ruleAdoptHighest, outcome, from, e.Term, uint32(slot))
 		*highest = withCopiedCommand(e)
-	case r.disabledRules.Has(ruleAdoptHighest):
+	case r.disabledRules.Has(ruleAdoptHighest) && !isSameProposal:
 		out.Fire(ruleAdoptHighest, highestOff, from, e.Term, uint32(slot), uint32(highest.Term))
 		*highest = withCopiedCommand(e)
 	default:

@@ -180,8 +180,8 @@ var sharedRules = [lastSharedRule]spec.Rule{
 		Description: "A restarted node recovers its state from disk: its promises, the values it has accepted, and the values it knows to be chosen.",
 		Sentences: []string{
 			restartEmpty:   "{node} starts with an empty disk: it has no promises and no accepted proposals.",
-			restartWhole:   "{node} restarts and recovers from disk: all slots up to {a} are chosen, and its last slot is {b}.",
-			restartTorn:    "{node} restarts and recovers from disk, up to slot {b}. It discards the last {c} bytes, because the crash interrupted that write.",
+			restartWhole:   "{node} restarts and recovers from disk. The first slot that it does not know to be chosen is {a:next}.",
+			restartTorn:    "{node} restarts and recovers from disk. It discards the last {c} bytes, because the crash interrupted that write.",
 			restartDamaged: "{node} restarts with a corrupt disk: {c} bytes are lost, and it cannot keep the promises they held.",
 		},
 	},

@@ -129,7 +129,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 	spec.Rule{
 		ID: "forget", Title: "Delete what is no longer needed", Source: paperModerate + "section 4.2",
 		Description:   "A node deletes its promise and its accepted proposal in a slot when that slot and all earlier ones are decided.",
-		Sentences:     []string{"{node} deletes its promises for slots {a} to {b}: these slots are decided."},
+		Sentences:     []string{"{node} deletes its promises for slots {range}: everything up to there is decided."},
 		QuietOutcomes: 1 << onlyOutcome,
 	},
 	spec.Rule{

@@ -370,7 +370,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]spec.Rule{
 		WhenOff:     "If sending a snapshot takes longer than the interval between compactions, the follower needs one snapshot after another and never catches up.",
 		Sentences: []string{
 			retainKept: "{node} keeps its log from index {a} on: {peer} needs these entries to catch up after its snapshot.",
-			retainOff:  "{node} discards entries {a} to {b}, which {peer} needs after its snapshot: the rule is off.",
+			retainOff:  "{node} discards entries {range}, which {peer} needs after its snapshot: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << retainOff,
 	},

@@ -2,6 +2,7 @@ package spec
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,29 +27,52 @@ type SentenceValues struct {
 //	{a} {b} {c} {d} the numbers
 //	{a:node} …      the name of the node with that number
 //	{a:term} …      the term or ballot with that number
+//	{a:next} …      that number plus 1
+//	{range}         the numbers from A to B: 3–5, or just 3
 //
-// Unknown placeholders stay as they are. A counted noun after the number 1 becomes singular.
+// Unknown placeholders stay as they are. A counted noun becomes singular after the number 1, and before a range of one.
 func FillSentence(template string, values SentenceValues) string {
 	var b []byte
 	for {
 		before, name, after, found := consensus.CutPlaceholder(template)
+		if name == "range" && values.A == values.B {
+			before = singularAtEnd(before)
+		}
 		b = append(b, before...)
 		if !found {
 			return string(b)
 		}
+
 		start, ok := len(b), false
 		if b, ok = values.appendValue(b, name); !ok {
 			b = append(b, "{"+name+"}"...)
 		}
+
 		template = after
 		if len(name) == 1 && string(b[start:]) == "1" {
-			for _, noun := range countedNouns {
-				if rest, ok := strings.CutPrefix(after, " "+noun[1]); ok {
-					template = " " + noun[0] + rest
-				}
-			}
+			template = singularAtStart(after)
 		}
 	}
+}
+
+// singularAtStart makes the counted noun after the leading space of text singular, if there is one.
+func singularAtStart(text string) string {
+	for _, noun := range slices.Backward(countedNouns[:]) {
+		if rest, ok := strings.CutPrefix(text, " "+noun[1]); ok {
+			return " " + noun[0] + rest
+		}
+	}
+	return text
+}
+
+// singularAtEnd makes the counted noun before the trailing space of text singular, if there is one.
+func singularAtEnd(text string) string {
+	for _, noun := range slices.Backward(countedNouns[:]) {
+		if rest, ok := strings.CutSuffix(text, noun[1]+" "); ok {
+			return rest + noun[0] + " "
+		}
+	}
+	return text
 }
 
 // countedNouns has the singular and the plural of what sentences count. The last match wins.
@@ -57,6 +81,7 @@ var countedNouns = [...][2]string{
 	{"entry", "entries"}, {"node", "nodes"}, {"node agrees", "nodes agree"}, {"node has", "nodes have"}, {"node is", "nodes are"},
 	{"promise", "promises"}, {"proposal or vote", "proposals and votes"}, {"request", "requests"}, {"request is", "requests are"},
 	{"slot", "slots"}, {"time", "times"}, {"vote", "votes"}, {"voter", "voters"},
+	{"old voter", "old voters"}, {"new voter", "new voters"}, {"that has", "that have"}, {"txid", "txids"},
 }
 
 // appendValue appends the value of a placeholder. It returns false if the placeholder is unknown.
@@ -70,6 +95,12 @@ func (v SentenceValues) appendValue(b []byte, name string) ([]byte, bool) {
 		return append(b, v.entryText()...), true
 	case "term":
 		return AppendTerm(b, v.Term, v.TermFormat), true
+	case "range":
+		if v.A != v.B {
+			b = strconv.AppendUint(b, uint64(v.A), 10)
+			b = append(b, "–"...)
+		}
+		return v.appendNumber(b, "b")
 	}
 	return v.appendNumber(b, name)
 }
@@ -95,7 +126,7 @@ func (v SentenceValues) entryText() string {
 	return "a no-op"
 }
 
-// appendNumber is appendValue for the placeholders {a} to {d}, which may have the suffix ":node" or ":term".
+// appendNumber is appendValue for the placeholders {a} to {d}, which may have the suffix ":node", ":term" or ":next".
 func (v SentenceValues) appendNumber(b []byte, name string) ([]byte, bool) {
 	if name == "" || name[0] < 'a' || name[0] > 'd' {
 		return b, false
@@ -109,6 +140,8 @@ func (v SentenceValues) appendNumber(b []byte, name string) ([]byte, bool) {
 			return strconv.AppendUint(b, uint64(number), 10), true
 		}
 		return append(b, v.name(consensus.NodeID(number))...), true
+	case ":next":
+		return strconv.AppendUint(b, uint64(number)+1, 10), true
 	case ":term":
 		return AppendTerm(b, consensus.Term(number), v.TermFormat), true
 	}

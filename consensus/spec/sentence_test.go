@@ -11,21 +11,29 @@ import (
 func TestEveryPlaceholderIsFilledIn(t *testing.T) {
 	told := spec.SentenceValues{Node: 3, Peer: consensus.Client(2), Term: 7, A: 1, B: 20, C: 0, D: 4294967295}
 	for template, want := range map[string]string{
-		"":                              "",
-		"nothing":                       "nothing",
-		"{node} asks {peer}":            "N3 asks C2",
-		"term {term}":                   "term 7",
-		"{a}{b}{c}{d}":                  "12004294967295",
-		"{a:node}, {c:node}, {d:node}.": "N1, nobody, 4294967295.",
-		"{a:term} {b:term} {c:term}":    "1 20 0",
-		"{e} {a:b} {} {Node} {aa}":      "{e} {a:b} {} {Node} {aa}",
-		"{ {node} } {node":              "{ N3 } {node",
-		"}{a":                           "}{a",
-		"{{a}}":                         "{1}",
+		"":                                 "",
+		"nothing":                          "nothing",
+		"{node} asks {peer}":               "N3 asks C2",
+		"term {term}":                      "term 7",
+		"{a}{b}{c}{d}":                     "12004294967295",
+		"{a:node}, {c:node}, {d:node}.":    "N1, nobody, 4294967295.",
+		"{a:term} {b:term} {c:term}":       "1 20 0",
+		"{e} {a:b} {} {Node} {aa}":         "{e} {a:b} {} {Node} {aa}",
+		"{ {node} } {node":                 "{ N3 } {node",
+		"}{a":                              "}{a",
+		"slots {range}, then {b:next}":     "slots 1–20, then 21",
+		"{a} old voters, {a} requests are": "1 old voter, 1 request is",
+		"{{a}}":                            "{1}",
 	} {
 		if got := spec.FillSentence(template, told); got != want {
 			t.Errorf("%q: got %q, want %q", template, got, want)
 		}
+	}
+}
+
+func TestRangeOfOne(t *testing.T) {
+	if got := spec.FillSentence("entries {range}，槽位 {range}", spec.SentenceValues{A: 4, B: 4}); got != "entry 4，槽位 4" {
+		t.Errorf("got %q", got)
 	}
 }
 

@@ -142,9 +142,9 @@ var ruleTable = [...]spec.Rule{
 		Protects:    "hdfs.completeness", Switchable: true, DecisiveOutcomes: 1 << copyOff,
 		WhenOff: "Recovery takes the first copy that it hears of, which may lack committed edits.",
 		Sentences: []string{
-			copyChosen: "{node} chooses {peer}'s copy of the last segment, txids {a}–{b}.",
+			copyChosen: "{node} chooses {peer}'s copy of the last segment, txids {range}.",
 			copyAbsent: "A majority has nothing of segment {a}, so {node} has nothing to recover.",
-			copyOff:    "{node} takes {peer}'s copy, txids {a}–{b}, although there is a better one.",
+			copyOff:    "{node} takes {peer}'s copy, txids {range}, although there is a better one.",
 		},
 		Labels: []string{copyChosen: "{peer}'s copy is best"},
 	},
@@ -152,7 +152,7 @@ var ruleTable = [...]spec.Rule{
 		ID: "hdfs.accept-recovery", Title: "Adopt the chosen copy", Source: sourceJournal,
 		Description: "A JournalNode whose copy differs downloads the chosen one. It stores the copy and the decision atomically, so that a later recovery finds both.",
 		Sentences: []string{
-			acceptDownloads: "{node} downloads txids {a}–{b} from {peer}.",
+			acceptDownloads: "{node} downloads txids {range} from {peer}.",
 			acceptStores:    "{node} accepts that segment {a} ends at txid {b}.",
 		},
 	},
@@ -226,7 +226,7 @@ var ruleTable = [...]spec.Rule{
 	ruleTail: {
 		ID: "hdfs.tail", Title: "Read only finalized segments", Source: sourceTailer,
 		Description: "A standby applies only finalized segments, so it lags behind. It reads the rest when it takes over.",
-		Sentences:   []string{"{node} reads txids {a}–{b} from {peer}."},
+		Sentences:   []string{"{node} reads txids {range} from {peer}."},
 	},
 	ruleRead: {
 		ID: "hdfs.read", Title: "Read from memory", Source: sourceNamesystem,

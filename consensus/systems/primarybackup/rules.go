@@ -115,7 +115,7 @@ var ruleTable = [ruleEnd - 1]spec.Rule{
 		Sentences: []string{
 			replicateSent: "{node} sends heartbeats to all backups.",
 			replicateOne:  "{node} copies entry {a} from {peer}.",
-			replicateMany: "{node} copies entries {a} to {b} from {peer}.",
+			replicateMany: "{node} copies entries {range} from {peer}.",
 			replicateGap:  "{node} asks {peer} for everything from index {a} on.",
 		}, QuietOutcomes: 1 << replicateSent,
 		Labels: []string{replicateGap: "unsure of entry {a}"},
@@ -164,7 +164,7 @@ var ruleTable = [ruleEnd - 1]spec.Rule{
 		Protects:    durability,
 		Sentences: []string{
 			discardOne:  "{node} deletes entry {a}, because its primary {peer} does not have it.",
-			discardMany: "{node} deletes entries {a} to {b}, because its primary {peer} does not have them.",
+			discardMany: "{node} deletes entries {range}, because its primary {peer} does not have them.",
 		},
 	},
 	ruleRead - 1: {

@@ -151,7 +151,7 @@ func TestTheStoryOfALostWrite(t *testing.T) {
 	c.timeOut(2)
 	c.deliver(1, 2)
 	c.tells("N2 timed out waiting for N1", "N1 yields to N2", "N1 is no longer the primary and rejects C1's request 2",
-		"N1 is no longer the primary and rejects C2's request 1", "N1 asks N2 for everything from index 1 on", "N1 deletes entries 2 to 3")
+		"N1 is no longer the primary and rejects C2's request 1", "N1 asks N2 for everything from index 1 on", "N1 deletes entries 2–3")
 	c.write(1, 1, 2)
 	c.write(1, 1, 0)
 	c.restart(1)
@@ -190,7 +190,7 @@ func TestANewPrimaryAnswersReadsAtOnceAndWritesInTheirTurn(t *testing.T) {
 	c.shows(2, "primary = N2", "entries = 3")
 	c.deliver(2, 3)
 	c.expect("C1 #3: ok")
-	c.tells("N1 sends heartbeats", "N2 copies entries 1 to 2 from N1", "N2 serves C2's read 1 from")
+	c.tells("N1 sends heartbeats", "N2 copies entries 1–2 from N1", "N2 serves C2's read 1 from")
 }
 
 func TestACandidateThatAgreesToALaterViewGivesUpItsOwn(t *testing.T) {

@@ -134,6 +134,29 @@ at 200ms pause n1 50ms
 at 210ms option lease-reads off
 at 220ms option lease-reads on
 `,
+	"raft-replaced-read": `nodes 3
+clients 1
+option read-index on
+option follower-reads on
+for 3s
+at 10ms timeout n1
+at 200ms drop next ReadIndex n2 > n1
+at 200ms request c1 via n2: get x
+at 1.5s request c1 via n2: get x
+`,
+	// The slots differ from the numbers of the requests, so that TestSentences can tell them apart. C1 asks again while
+	// its request waits, and C2 asks for a slot that is decided.
+	"synod-distant-slots": `engine synod
+nodes 3
+clients 2
+latency 10ms jitter 0s patience 10s
+for 1500ms
+at 10ms request c1 via n1: propose 7 red
+at 11ms copy 1
+at 200ms request c2 via n1: propose 7 blue
+at 300ms request c2 via n2: propose 0 blue
+at 400ms request c1 via n3: set x 1
+`,
 	"raft-operations":             operations,
 	"raft-operations-with-leases": "option lease-reads on\noption pre-vote on\noption snapshot-every 8\n" + operations,
 	"raft-manual":                 "engine raft\n" + manualDelivery("RequestVote"),
@@ -215,6 +238,8 @@ func featureScripts() map[string]string {
 		all[p.Name+"-interruptions"] = "engine " + p.Name + "\n" + interruptions
 
 		setup := "engine " + p.Name + "\n" + stormSetup
+		all[p.Name+"-instant-disk"] = strings.Replace(setup, "disk 4ms", "disk 0s", 1) + stormFaults
+		all[p.Name+"-one-hot-key"] = setup + "contention 100%" + stormFaults
 		for name, settings := range optionRuns[p.Name] {
 			all[p.Name+"-options-"+name] = setup + "option " + strings.ReplaceAll(settings, ", ", "\noption ") + stormFaults
 		}

@@ -2,10 +2,12 @@ package rerun_test
 
 import (
 	"flag"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -16,10 +18,11 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/spec"
+	"parley/content/scenarios"
 	"parley/internal/stray"
 )
 
-var update = flag.Bool("update", false, "write the golden recordings of the present epochs that are missing; it never changes one")
+var update = flag.Bool("update", false, "write the golden recordings of the present epochs that are missing (it never changes one), and the sentences")
 
 const howToBump = `
 
@@ -38,7 +41,7 @@ const howToFollow = `
 This model may follow its system without an epoch; its old links then say that they differ. If you meant to change it,
 delete the recording and run this test with -update. Leave links.txt as it is.`
 
-// scripts returns the runs with golden recordings: every scenario of the library, the runs that exercise each
+// scripts returns the runs with golden recordings: every scenario, the runs that exercise each
 // feature, and random runs of each algorithm.
 func scripts(t *testing.T) map[string]scenario.Script {
 	t.Helper()
@@ -46,15 +49,46 @@ func scripts(t *testing.T) map[string]scenario.Script {
 	for name, text := range featureScripts() {
 		all[name] = parse(t, text)
 	}
-	for _, e := range library.All() {
-		all[e.Name], _ = library.Script(e.Name, catalog.Known())
+
+	// library.All would leave out the unlisted scenarios, which are the only runs in which most rules are off.
+	files, _ := fs.Glob(scenarios.Files, "[a-z]*.txt") // the pattern is valid
+	for _, file := range files {
+		name := strings.TrimSuffix(file, ".txt")
+		s, ok := library.Script(name, catalog.Known())
+		if !ok {
+			t.Fatalf("cannot read the scenario %s", name)
+		}
+		all[name] = s
 	}
+
+	// These runs were picked from many random ones, because they take branches of the engines and the World that no
+	// other recording takes. Their first recordings are their only source, so after a bug fix, record one again
+	// with parley run instead of deleting it.
+	files, _ = stray.Glob("testdata/golden/*-faults-[0-9].1.1.txt")
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".1.1.txt")
+		all[name] = readRecording(t, file).Script
+	}
+
 	for _, p := range catalog.Known().Protocols {
 		for seed := range uint64(4) {
 			all[p.Name+"-random-"+strconv.FormatUint(seed+1, 10)] = random(p, seed+1)
 		}
 	}
 	return all
+}
+
+func readRecording(t *testing.T, file string) replay.Recording {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, _, err := replay.ReadText(string(text))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	return r
 }
 
 // random returns a run with random faults, requests and changes of settings.
@@ -151,14 +185,7 @@ func TestEveryFeatureIsRecorded(t *testing.T) {
 	for name, text := range featureScripts() {
 		s := parse(t, text)
 		c := config(t, &s)
-		recorded, err := os.ReadFile(goldenFile(name, c.Epochs()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		r, _, err := replay.ReadText(string(recorded))
-		if err != nil {
-			t.Fatal(err)
-		}
+		r := readRecording(t, goldenFile(name, c.Epochs()))
 		with, err := behavior(r.Script, r.End)
 		if err != nil {
 			t.Fatal(err)

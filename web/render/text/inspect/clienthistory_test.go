@@ -13,6 +13,7 @@ import (
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
+	"parley/web/render/text/wording"
 )
 
 // NextResponseCheck returns the events that the worker has not seen. They stay the same until the worker has answered.
@@ -136,5 +137,14 @@ at 200ms request c2 via n3: get x`)
 				t.Errorf("%s: C%d is labeled %q, want %q", fault, i+1, got, problem)
 			}
 		}
+	}
+}
+
+func TestCommandsOfLogLinesHaveNoClient(t *testing.T) {
+	run := viewtest.Open(t, "nodes 3\nclients 8\nlog n2: 1 set x 1\nat 1ms request c8: set y 2\n").Until(10 * ms).Run
+	fromLog := wording.EntryText(run, consensus.Client(9), 101)
+	requested := wording.EntryText(run, consensus.Client(8), 1)
+	if fromLog != "“set x 1”" || requested != "C8's “set y 2”" {
+		t.Errorf("the entries are %s and %s", fromLog, requested)
 	}
 }

@@ -112,6 +112,10 @@ func EntryText(run *view.Run, client consensus.NodeID, seq uint32) string {
 		return run.Lang.Get("entry." + EntryKind(seq))
 	}
 	if command := run.Command(client, seq); command != "" {
+		// The commands of a script's log lines belong to a client that the run does not have.
+		if client.IsClient() && int(client-consensus.ClientFirst) >= run.Setup.Clients {
+			return QuoteText(CommandText(run, command))
+		}
 		return run.Lang.Get("entry.command", "client", run.Name(client), "command", QuoteText(CommandText(run, command)))
 	}
 	return run.Lang.Get("entry.request", "client", run.Name(client), "number", strconv.Itoa(int(seq)))
