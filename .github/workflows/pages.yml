@@ -20,6 +20,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: '1.26'
+          check-latest: true
       - id: pages
         uses: actions/configure-pages@v5
       - run: make need-font site SITE_FLAGS="-url $SITE_URL ${RELAY:+-relay $RELAY}"

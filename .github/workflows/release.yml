@@ -25,6 +25,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: '1.26'
+          check-latest: true
           cache: false
       - run: make release site
         env:

@@ -1,5 +1,5 @@
 // Command licenses writes the licenses of everything that is shipped to a file of the site:
-// those of Parley, of Go, and of each module that is compiled into the server, the page's
+// those of Parley, of Go and its fonts, of Rust, and of each module that is compiled into the server, the page's
 // programs or the Cloudflare Worker. `parley licenses` prints the same file.
 package main
 
@@ -53,10 +53,20 @@ func writeLicenses() error {
 	if err != nil {
 		return err
 	}
-	components := []component{{"Parley", moduleRoot}, {"Go: the runtime and the standard library", goroot}}
+
+	components := []component{
+		{"Parley", moduleRoot},
+		{"Go: the runtime and the standard library", goroot},
+		// Generating needs no Rust, so its notice is kept here.
+		{"Rust: the standard library, in example.wasm", filepath.Join(moduleRoot, "internal/build/licenses/rust")},
+	}
 	for _, name := range slices.Sorted(maps.Keys(modules)) {
 		components = append(components, component{name, modules[name]})
+		if strings.HasPrefix(name, "golang.org/x/image ") {
+			components = append(components, component{goFonts, filepath.Join(modules[name], "font/gofont/ttfs")})
+		}
 	}
+
 	text, err := formatNotices(components)
 	if err != nil {
 		return err
@@ -87,6 +97,9 @@ func shippedModules(moduleRoot string) (map[string]string, error) {
 
 // component is something with a license of its own.
 type component struct{ name, dir string }
+
+// goFonts is the name of the one component whose license is in a README.
+const goFonts = "The Go fonts"
 
 // chosenLicenseByModule has the file of the license that Parley uses, for each module that offers several.
 var chosenLicenseByModule = map[string]string{"github.com/golang/freetype": "licenses/ftl.txt"}
@@ -119,6 +132,11 @@ func formatNotices(components []component) (string, error) {
 
 // licenseText returns the license of a component. If it offers several, the text of the chosen one follows.
 func (c component) licenseText() (string, error) {
+	if c.name == goFonts {
+		text, err := os.ReadFile(filepath.Join(c.dir, "README"))
+		return strings.TrimSpace(string(text)), err
+	}
+
 	text, err := readLicense(c.dir)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", c.name, err)

@@ -36,3 +36,13 @@ func TestTheShippedFileIsUTF8(t *testing.T) {
 		t.Errorf("%s is not valid UTF-8 (error: %v)", licensesFile, err)
 	}
 }
+
+// These are not modules, so nothing finds them automatically.
+func TestFontsAndRustHaveNotices(t *testing.T) {
+	text, err := os.ReadFile("../../../" + licensesFile)
+	for _, holder := range []string{"Bigelow & Holmes", "The Rust Project"} {
+		if !strings.Contains(string(text), holder) {
+			t.Errorf("%s does not name %s (error: %v)", licensesFile, holder, err)
+		}
+	}
+}

@@ -126,6 +126,12 @@ func TestBudgets(t *testing.T) {
 	if !strings.Contains(table, "app.wasm") || !strings.Contains(table, strconv.Itoa(sizeBudgets["tools.wasm"])) {
 		t.Errorf("the table does not tell the sizes:\n%s", table)
 	}
+	for size, fits := range map[int]bool{26_214_400: true, 26_214_401: false} {
+		large := builtFile{Path: "film.gif", Content: make([]byte, size), Brotli: []byte{0}}
+		if _, err := sizeTable(append(files, large)); (err == nil) != fits {
+			t.Errorf("a file of %d bytes: %v", size, err)
+		}
+	}
 	files[0].Brotli = append(files[0].Brotli, 0)
 	if _, err = sizeTable(files); err == nil || !strings.Contains(err.Error(), "1 above its budget of "+strconv.Itoa(sizeBudgets[assetName(files[0].Path)])) {
 		t.Errorf("above the budget: %v", err)

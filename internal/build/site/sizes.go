@@ -15,6 +15,9 @@ var sizeBudgets = map[string]int{
 	"tools.wasm": 2_400_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
+// fileBytesMax is Cloudflare's limit for one uncompressed file, on Workers and on Pages.
+const fileBytesMax = 25 << 20
+
 // hashPart matches the hash in the name of an asset, and the extension after it.
 var hashPart = regexp.MustCompile(`\.[0-9a-f]{12}(\.[^.]*)?$`)
 
@@ -27,7 +30,7 @@ func assetName(p string) string {
 	return hashPart.ReplaceAllString(name, "$1")
 }
 
-// sizeTable returns a table of the sizes of the files. The error names the budgets that are exceeded, and
+// sizeTable returns a table of the sizes of the files. The error names the budgets and limits that are exceeded, and
 // the budgets whose file was not built.
 func sizeTable(files []builtFile) (string, error) {
 	var b strings.Builder
@@ -41,6 +44,11 @@ func sizeTable(files []builtFile) (string, error) {
 		compressed := len(f.Content)
 		if f.Brotli != nil {
 			compressed = len(f.Brotli)
+		}
+
+		if len(f.Content) > fileBytesMax {
+			problems = append(problems, fmt.Errorf(
+				"%s is %d bytes uncompressed, %d above Cloudflare's limit for one file", name, len(f.Content), len(f.Content)-fileBytesMax))
 		}
 
 		budget, hasBudget := sizeBudgets[name]
