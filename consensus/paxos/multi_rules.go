@@ -119,7 +119,7 @@ var leaderRules = []spec.Rule{
 		Source:      paperSimple + "section 3; " + paperModerate + "Figures 6 and 7",
 		Description: "A leader runs phase 1 once for all slots. After that, each slot takes one round trip.",
 		Sentences: []string{
-			onePhase1FoundValues: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. Slot {b:next} is the first that is not known to be chosen. From there on, it has {c} slots to re-propose.",
+			onePhase1FoundValues: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. Slot {b:next} is the first that is not known to be chosen. Values to re-propose from there on: {c}.",
 			onePhase1NoValues:    "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. It has nothing to re-propose there.",
 		},
 	},

@@ -62,9 +62,12 @@ func scripts(t *testing.T) map[string]scenario.Script {
 	}
 
 	// These runs were picked from many random ones, because they take branches of the engines and the World that no
-	// other recording takes. Their first recordings are their only source, so after a bug fix, record one again
-	// with parley run instead of deleting it.
+	// other recording takes. Their first recordings are their only source.
 	files, _ = stray.Glob("testdata/golden/*-faults-[0-9].1.1.txt")
+	if len(files) < 21 {
+		t.Error("a recording named *-faults-N is missing, and -update cannot write it again. Restore it, and replace it " +
+			"with the output of: parley run FILE -format link | parley link -")
+	}
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".1.1.txt")
 		all[name] = readRecording(t, file).Script

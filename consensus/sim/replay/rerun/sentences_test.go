@@ -22,7 +22,7 @@ type outcome struct {
 	number int
 }
 
-// TestSentences pins one example of each sentence of each rule. Digests leave out Rule events, so the recordings do not
+// TestSentences pins one example of each outcome that the recorded runs reach. Digests leave out Rule events, so the recordings do not
 // notice if an engine passes the numbers of a sentence in the wrong order.
 func TestSentences(t *testing.T) {
 	events := map[outcome][]trace.Event{}
