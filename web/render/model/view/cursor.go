@@ -53,8 +53,9 @@ type Scene struct {
 	Motionless     bool              // the run is paused, or the visitor prefers reduced motion
 	IsStill        bool              // the picture stands alone, as in a file, so its reader knows no present moment
 	IsInteractive  bool              // the picture reacts to the pointer and the keyboard, unlike a file or a preview
-	IsBesideStory  bool              // the side panel has the story, so the message flow folds nothing
+	IsBesideStory  bool              // the side panel or captions tell the story, so the message flow folds nothing
 	IsBesideLogs   bool              // a figure shows the logs too, so a small ring leaves pending values to them
+	IsWatchOnly    bool              // the picture is in a figure whose reader cannot act
 	IsForPrint     bool              // the message flow is a file of its own, whose light background is white
 	Frontier       consensus.Time    // the latest moment that the visitor has seen; painters must not show later events
 	Quorums        [2]NamedQuorum    // drawn instead of the quorums of the moment, unless they are empty

@@ -67,6 +67,10 @@ func (d *Drawing) flights() []flight {
 		}
 	}
 
+	if d.Scene.IsWatchOnly && d.State.Manual {
+		all = d.withoutCrowd(all)
+	}
+
 	for i := range d.State.LostMessages {
 		f := &d.State.LostMessages[i]
 		until := f.LostAt + lossDuration(f)
@@ -92,6 +96,23 @@ func (d *Drawing) flights() []flight {
 
 	d.flightBuffer = all
 	return all
+}
+
+// withoutCrowd leaves out the requests that have come to wait for manual delivery, if so many are held that they would
+// fill the ring. A few stay, because a caption may be about one of them. So do replies, which show what a delivery did.
+func (d *Drawing) withoutCrowd(all []flight) []flight {
+	const requestsMax = 4
+	isHeldRequest := func(m flight) bool { return m.Held && m.Flags&consensus.FlagReply == 0 }
+	count := 0
+	for _, m := range all {
+		if isHeldRequest(m) {
+			count++
+		}
+	}
+	if count <= requestsMax {
+		return all
+	}
+	return slices.DeleteFunc(all, func(m flight) bool { return isHeldRequest(m) && d.Now >= m.SentAt+trace.MoveTime })
 }
 
 // dropOverlappingPills turns a pill into a mark if it covers an earlier one right now. A fast pill can cross a slow one

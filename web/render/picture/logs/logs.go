@@ -145,10 +145,11 @@ func (d *drawing) drawHeader(title string) {
 			titleWidth += max(d.cellWidth/2-8, 0)
 		}
 		d.Label(display.Style{Fill: d.Dim, FontSize: 11, Bold: true}, 6, d.headerBottom-6, display.Shorten(title, titleWidth, 11, display.Sans))
+	} else {
+		d.drawHiddenRange()
 	}
 	d.Clip(d.gutter-2, 0, d.w-d.gutter+2, d.cellsTop)
 	d.drawIndexLabels()
-	d.drawHiddenRange()
 	d.Unclip()
 }
 
@@ -168,19 +169,32 @@ func (d *drawing) drawIndexLabels() {
 		labelEvery = 5 // there is no space for all numbers
 	}
 	for i := first; i <= min(last, d.lastIndex); i++ {
-		// The label of the hidden entries covers the first indexes.
-		covered := d.scrollX >= d.cellWidth && d.x(i)+d.cellWidth/2 <= d.gutter+max(76, 2*labelWidth)
-		if i%labelEvery == 0 && !covered {
-			d.Label(style, d.x(i)+d.cellWidth/2-1, d.headerBottom-5, d.Shape().Heading(d.moment(), i))
+		// The number of a cell that is partly scrolled out stays above the rest of it. Clipped, 12 would read as 2.
+		x := d.x(i) + d.cellWidth/2 - 1
+		if d.x(i) < d.gutter {
+			x = max(x, d.gutter+labelWidth/2)
+		}
+		isAboveCell := d.x(i) >= d.gutter || x+labelWidth/2 < d.x(i+1)
+		if i%labelEvery == 0 && isAboveCell {
+			d.Label(style, x, d.headerBottom-5, d.Shape().Heading(d.moment(), i))
 		}
 	}
 }
 
-// drawHiddenRange writes which entries are scrolled out of view on the left, if any.
+// drawHiddenRange writes which entries are scrolled out of view on the left, if any. It stands above the names, because
+// above a cell it would read as that cell's number.
 func (d *drawing) drawHiddenRange() {
-	if hidden := consensus.Index(d.scrollX / d.cellWidth); hidden > 0 && !d.traits.IsKeyed {
-		d.Label(display.Style{Fill: d.Dim, FontSize: 10}, d.gutter, d.headerBottom-5, d.hiddenRange(hidden))
+	const fontSize, left, gap = 10, 2, 4
+	hidden := consensus.Index(d.scrollX / d.cellWidth)
+	if hidden == 0 || d.traits.IsKeyed {
+		return
 	}
+
+	text := d.hiddenRange(hidden)
+	if left+display.TextWidth(text, fontSize, display.Sans)+gap > d.gutter {
+		text = "\u2190"
+	}
+	d.Label(display.Style{Fill: d.Dim, FontSize: fontSize}, left, d.headerBottom-5, text)
 }
 
 // hiddenRange returns the label of the columns up to last, which are scrolled out of view on the left.

@@ -301,6 +301,20 @@ func TestScrolledLogsCountTheHiddenEntries(t *testing.T) {
 		l := Logs{IsScrolledBack: true, ScrollX: scrolled}
 		got := scenetest.DescribeShapes(scenetest.Shapes(t, &l, 800, 240, s), func(s display.Shape) string { return scenetest.When(strings.HasPrefix(s.Text, "←"), s.Text) })
 		scenetest.Expect(t, fmt.Sprint("scrolled by ", scrolled), got, want)
+
+		labels := scenetest.LabelsOf(scenetest.Shapes(t, &l, 800, 240, s))
+		if want != "" && labels[want].Operands[0]+display.TextWidth(want, 10, display.Sans) > l.grid.gutter {
+			t.Errorf("%q stands above a cell", want)
+		}
+		first := 1 + int(scrolled/cell+.4) // of which more than a sliver is left
+		isNumber := func(s display.Shape) bool {
+			left := l.grid.x(consensus.Index(first))
+			return s.Text == fmt.Sprint(first) && s.Operands[1] < l.grid.cellsTop && s.Operands[0] > max(left, l.grid.gutter) && s.Operands[0] < left+cell
+		}
+		if !slices.ContainsFunc(scenetest.Shapes(t, &l, 800, 240, s), isNumber) {
+			t.Errorf("scrolled by %v, entry %d has no number above it", scrolled, first)
+		}
+
 		if pick := l.Pick(display.Pt(l.grid.x(9)+1, l.grid.y(4)+1), &s); pick.Node != 5 || pick.Entry != 9 {
 			t.Errorf("scrolled by %v, entry 9 of N5 picks %+v", scrolled, pick)
 		}

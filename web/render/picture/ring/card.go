@@ -136,7 +136,8 @@ func (l *layout) drawFitted(style display.Style, x, y, width float64, value stri
 func (l *layout) nodeData(n *trace.Node, lineCount int) []view.DataLine {
 	c := l.Moment().Data(n, lineCount)
 	isEmpty := c.IsKnown && len(c.Lines) == 0
-	awaitsWrite := isEmpty && len(l.Clients) > 0
+	hasEntriesOnDisk := !n.Up && l.Shape().Len(l.Moment(), n) > 0 // the box of a crashed node is headed "on disk"
+	awaitsWrite := isEmpty && !hasEntriesOnDisk && len(l.Clients) > 0
 	if awaitsWrite && l.Shape().Traits().ShowsEmptyData && len(l.Shape().Chips(l.Moment(), n)) == 0 {
 		return []view.DataLine{{Value: l.Run.Lang.Get("scene.empty")}}
 	}

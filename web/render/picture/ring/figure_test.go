@@ -50,8 +50,7 @@ func stillsOf(t *testing.T, name, text string) (all []captioned) {
 		f.FitLogs(run, script.Markers, end)
 		w, h := f.RingSize(kind.width)
 		for i, m := range script.Markers {
-			s := scene.Still(run, run.CursorAt(m.At))
-			s.IsBesideLogs = scene.HasRingAndLogs(kind.views)
+			s := f.Frame(scene.Still(run, run.CursorAt(m.At)))
 			all = append(all, captioned{fmt.Sprintf("%s m%d at %.0f × %.0f", name, i+1, w, h), w, h, s})
 		}
 	}

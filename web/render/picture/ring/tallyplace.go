@@ -94,6 +94,7 @@ const (
 	laneCost      = 90   // for standing where messages fly
 	crampedCost   = 100  // for covering the outline around a node
 	boxlessCost   = 200  // for showing only the words
+	linkCost      = 250  // in a small ring, for covering the very messages that are counted
 	countOnlyCost = 400  // for leaving out the value too
 	wordlessCost  = 1000 // for showing only the boxes, which a reader can't interpret
 	doubtCost     = 1200 // for leaving in doubt whose it is
@@ -161,7 +162,9 @@ func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
 	if q.Needed > 0 {
 		add(layouts, withBoxes, 0)
 		add(layouts, withoutBoxes, boxlessCost)
-		add([][]string{nil}, withBoxes, wordlessCost)
+		if !q.IsComplete || q.Replies.Len() >= q.Needed { // without words, a count that lags would deny the decision
+			add([][]string{nil}, withBoxes, wordlessCost)
+		}
 	} else {
 		add(layouts, withoutBoxes, 0)
 	}
@@ -244,6 +247,12 @@ func (s *labelSearch) penalty(q *shape.Tally, place display.Box, toNode float64)
 
 	if s.reachesIntoRing(place, s.HullRadius()+2) { // where messages fly and quorums are shaded
 		cost += laneCost
+		if s.Scene.IsBesideLogs { // in a small ring, words outside are better than boxes inside
+			cost += boxlessCost
+		}
+		if s.Scene.IsBesideLogs && !q.IsComplete && s.coversLinkOf(q.Owner, place) {
+			cost += linkCost
+		}
 		if q.IsRemark && !q.IsSubject { // it can stand anywhere, and would displace the labels of messages
 			cost += 3 * laneCost
 		}
@@ -260,6 +269,14 @@ func (s *labelSearch) penalty(q *shape.Tally, place display.Box, toNode float64)
 		cost += doubtCost
 	}
 	return cost
+}
+
+// coversLinkOf reports whether a box covers the middle of one of a node's links. id may be None.
+func (l *layout) coversLinkOf(id consensus.NodeID, b display.Box) bool {
+	const clearance = 22 // a message flies beside the link, and has a label
+	return id.IsNode() && slices.ContainsFunc(l.Nodes, func(p display.Point) bool {
+		return b.DistanceTo(display.Lerp(l.Nodes[id-1], p, .5)) < clearance
+	})
 }
 
 // reachesIntoRing reports whether a box reaches into the polygon of the nodes, grown by a margin in pixels.

@@ -24,6 +24,8 @@ type Figure struct {
 	HasChoices  bool     // see shape.Traits
 	Captions    []string // the captions of the markers, in the language of the reader
 	CanAct      bool     // the reader may act, so there is a row of buttons
+	// HasLowFlow gives a lone message flow no more height than a ring. Slides have no more, nor do older snippets reserve more.
+	HasLowFlow bool
 
 	ringExtraPercent int // what the ring gets beyond half of a wide figure; see FitLogs
 }
@@ -44,6 +46,14 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 func HasRingAndLogs(views string) bool {
 	places, _ := scenario.SplitViews(views)
 	return slices.Contains(places, "ring") && slices.Contains(places, "logs")
+}
+
+// Frame returns a scene as the figure shows it.
+func (f *Figure) Frame(s view.Scene) view.Scene {
+	s.IsBesideLogs = HasRingAndLogs(f.View)
+	s.IsBesideStory = len(f.Captions) > 0
+	s.IsWatchOnly = !f.CanAct
+	return s
 }
 
 // FitEventsMax is the number of events beyond which [Figure.FitLogs] assumes that a run has long logs.
@@ -140,6 +150,12 @@ const (
 	logsGiveMax       = 50
 )
 
+// The heights of a figure that has only the message flow: enough for one ballot of Paxos, within a small screen.
+const (
+	WideFlowHeight   = 600
+	narrowFlowHeight = 640
+)
+
 const captionFontSize = 13
 
 // figureRow is a part with its height.
@@ -211,11 +227,16 @@ func (f *Figure) Height(width int) int {
 			otherParts += r.height
 		}
 	}
-	scrubberHeight := narrowScrubberHeight
+
+	scrubberHeight, flowHeight := narrowScrubberHeight, narrowFlowHeight
 	if wide {
-		scrubberHeight = wideScrubberHeight
+		scrubberHeight, flowHeight = wideScrubberHeight, WideFlowHeight
 	}
-	return titleBarHeight + max(ringColumn, otherParts) + f.captionHeight(wide) + scrubberHeight
+	height := titleBarHeight + max(ringColumn, otherParts) + f.captionHeight(wide) + scrubberHeight
+	if HasFlow(f.View) && len(f.rows(wide)) == 1 && !f.HasLowFlow {
+		return max(height, flowHeight)
+	}
+	return height
 }
 
 // Heights returns the heights of a narrow and a wide figure, as in the attribute height of

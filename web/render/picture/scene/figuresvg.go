@@ -11,6 +11,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/flow"
 	"parley/web/render/picture/scrubber"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
@@ -32,8 +33,35 @@ func Still(run *view.Run, at view.Cursor) view.Scene {
 // FigureSVG returns a figure at one moment as a picture, as it looks in an article before it runs. The
 // picture has the height of the figure. markers are those of the run, and p.Title is that of the figure.
 func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p display.Document) []byte {
-	s.IsBesideLogs = HasRingAndLogs(f.View)
+	s = f.Frame(s)
+	if HasFlow(f.View) && s.FlowDetail == "" {
+		s = f.flowPoster(s, width, markers)
+	}
 	return sectionsSVG(s, f.sections(width), float64(width), float64(f.Height(width)), markers, p)
+}
+
+// flowPoster turns the still of an Excerpt into an unfolded frame of the running figure, because a folded story would
+// leave most of the box blank. The frame is that of the last caption, unless the excerpt's end fills the box much better.
+func (f *Figure) flowPoster(s view.Scene, width int, markers []scenario.Marker) view.Scene {
+	const filledShareMin = .75
+	w, h := f.RingSize(width)
+	filledHeight := func(s view.Scene) float64 {
+		_, filled, _ := flow.Still{Detail: flow.Messages}.Size(&s, w, h)
+		return filled
+	}
+
+	captioned := s
+	for _, m := range markers {
+		if m.At >= s.FlowStart && m.At <= s.Cursor.T {
+			captioned.Cursor = s.Run.CursorAt(m.At)
+		}
+	}
+	if filledHeight(captioned) >= filledShareMin*filledHeight(s) {
+		s = captioned
+	}
+
+	s.IsStill, s.IsBesideStory = false, true
+	return s
 }
 
 // RingSize returns the size of the ring in [FigureSVG], in pixels. f must have a ring.
@@ -78,7 +106,8 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 // DrawSlide draws a wide figure without its scrubber. Enlarged by scale, the drawing fills w by h pixels.
 func DrawSlide(s view.Scene, f Figure, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
 	const wide = true
-	s.IsBesideLogs = HasRingAndLogs(f.View)
+	s = f.Frame(s)
+	f.HasLowFlow = true
 	scale = min(w/FigureWide, h/float64(f.Height(FigureWide)-wideScrubberHeight))
 	w, h = w/scale, h/scale
 	captionTop := h - float64(f.captionHeight(wide))
