@@ -50,6 +50,7 @@ type Options struct {
 	// and the caption, see scene.FigureSVG. If it is 0, only one part is drawn.
 	Width       int
 	Interactive bool // the figure has controls with which its reader can act
+	HasLowFlow  bool // see scene.Figure
 
 	Detail string  // of the message flow, whose range Moment, Until and RunEnd select; see scene.Excerpt
 	Until  string  // the moment at which the message flow ends, and a Preview at the latest; may be ""
@@ -78,6 +79,9 @@ func Draw(ctx context.Context, script *scenario.Script, options Options, budget 
 func runToStill(ctx context.Context, script *scenario.Script, options Options, budget Budget) (*Run, view.Scene, error) {
 	excerpt := scene.Excerpt{T: options.Moment, Until: options.Until, RunEnd: cmp.Or(options.RunEnd, script.End()), Detail: options.Detail}
 	hasFlow := scene.HasFlow(options.View)
+	if hasFlow && options.Width > 0 && options.Detail == "" && options.Until == "" {
+		excerpt.T = "" // the figure only begins there, and its poster shows what it leads to
+	}
 	if hasFlow {
 		options.Moment = excerpt.LastMoment()
 	}
@@ -168,6 +172,7 @@ func (r *Run) figure(ctx context.Context, script *scenario.Script, options Optio
 	}
 
 	f := scene.FigureOf(&r.View, script.Markers, options.View, options.Interactive)
+	f.HasLowFlow = options.HasLowFlow
 	f.FitLogs(&r.View, script.Markers, end)
 	return f
 }

@@ -137,9 +137,9 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	p.addCaptions(lang)
 	layout := size.playground
 	if size.IsFigure {
-		p.arrangeFigure(ctx, r.figure(ctx, script, Options{View: views, RunEnd: options.RunEnd}))
-		s.IsBesideLogs = scene.HasRingAndLogs(views)
-		linked.IsBesideLogs = s.IsBesideLogs
+		f := r.figure(ctx, script, Options{View: views, RunEnd: options.RunEnd})
+		p.arrangeFigure(ctx, f)
+		s, linked = f.Frame(s), f.Frame(linked)
 	} else if isWalkthrough {
 		layout = p.arrangeWalkthrough(ctx)
 	}

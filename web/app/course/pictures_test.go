@@ -287,6 +287,12 @@ func checkStage(p *pagetest.Visitor, name string) {
 		}
 		checkLabels(p.T, name, caption, screen, stage, s)
 	}
+	if s.Stage == scenario.StageFlow {
+		const wholeRun = 4000 // pixels
+		if shown := scene.Describe("flow", &s, 956, wholeRun); strings.Contains(shown, "on the link from") {
+			p.T.Errorf("%s: the flow shows how the lesson is staged: %s", name, shown)
+		}
+	}
 	if s.Stage == scenario.StageFlow && (s.Pointer != view.Pointer{} || s.Quorums[0].Nodes.Len() > 0) {
 		with := len(scene.Draw("ring", s, 390, 278).Shapes)
 		s.Pointer, s.Quorums = view.Pointer{}, [2]view.NamedQuorum{}
@@ -485,4 +491,16 @@ func TestATallyDoesNotAnswerTheQuestion(t *testing.T) {
 		s = p.Scene(p.Side())
 		pagetest.Contains(t, c.lesson+", answered", strings.Join(cluster.Describe(&s), "; "), c.answered)
 	}
+}
+
+func TestTheFirstPaxosLessonShowsWhatItSays(t *testing.T) {
+	p, _ := pagetest.Learn(t, "/learn/paxos-one-value/7", pagetest.Storage{})
+	s := p.Scene(p.Side())
+	if shown := scene.Describe("flow", &s, 956, 4000); strings.Contains(shown, "Latency") {
+		t.Errorf("the flow shows how the lesson is staged: %s", shown)
+	}
+	pagetest.Contains(t, "a phone", scene.Describe("flow", &s, 390, 278), "blue: continues below, N2, N3, N4 and N5")
+
+	s.HidesOverrides = false
+	pagetest.Contains(t, "outside the lesson", scene.Describe("flow", &s, 956, 4000), "Latency")
 }

@@ -240,6 +240,7 @@ func (f *Figure) showStart() {
 			f.player.ShowAt(s, start)
 		}
 		f.ws.Timeline.ResetWindow()
+		f.pacer.holdFirstCaption()
 	}
 	f.startCursor = f.player.Sides[0].Cursor
 }
@@ -283,6 +284,7 @@ func (f *Figure) finishSeek(s *player.Side) {
 	if f.playsAfterSeek {
 		f.startCursor = cursor
 		f.playsAfterSeek = false
+		f.pacer.holdFirstCaption()
 	}
 }
 

@@ -25,7 +25,7 @@ type pacer struct {
 	position, legsEnd consensus.Time     // the current moment on the legs, and their end
 	lastMarker        int                // the marker that was reached last, or NoMarker
 	captionAge        consensus.Duration // how long its caption has been shown
-	loopPauseLeft     consensus.Duration // how much longer a looping figure waits here
+	pauseLeft         consensus.Duration // how much longer the figure waits here before it plays on
 	sinceFrame        consensus.Duration // real time since the last picture, when motion is reduced
 }
 
@@ -69,18 +69,19 @@ func (p *pacer) Tick(elapsed consensus.Duration) {
 		return
 	}
 	if now != p.position { // the reader has moved to another moment
-		p.legs, p.loopPauseLeft = nil, 0
+		p.legs, p.pauseLeft = nil, 0
 		p.setPosition(now)
 	}
 	p.captionAge += elapsed
-	if p.loopPauseLeft > 0 {
-		p.loopPauseLeft -= elapsed
+	if p.pauseLeft > 0 {
+		p.pauseLeft -= elapsed
 		return
 	}
 	side, stop := p.player.Sides[0], p.nextStop(now)
 	switch {
 	case f.isLooping() && (stop == noStop || now == p.player.Stops.FigureEnd):
 		p.player.ShowAt(side, f.startCursor)
+		p.holdFirstCaption()
 	case stop == noStop:
 		p.player.Tick(elapsed)
 		p.position = p.player.T()
@@ -121,10 +122,24 @@ func (p *pacer) pauseAtStop() {
 	p.setPosition(p.position)
 	p.player.SetPlaying(p.figure.isLooping())
 	if p.figure.isLooping() {
-		p.loopPauseLeft = playback.LoopPauseMin
+		p.pauseLeft = playback.LoopPauseMin
 		if p.lastMarker >= 0 {
-			p.loopPauseLeft = max(playback.LoopPauseMin, p.readingTime())
+			p.pauseLeft = max(playback.LoopPauseMin, p.readingTime())
 		}
+	}
+}
+
+// holdFirstCaption makes a message flow that is at its beginning wait until the caption there has been read. Other
+// figures have shown that caption on their poster.
+func (p *pacer) holdFirstCaption() {
+	if !scene.HasFlow(p.figure.Look.View) {
+		return
+	}
+
+	p.legs = nil
+	p.setPosition(p.player.T())
+	if p.lastMarker != NoMarker {
+		p.pauseLeft = max(playback.LoopPauseMin, p.readingTime())
 	}
 }
 
@@ -183,8 +198,10 @@ func (p *pacer) readingTime() consensus.Duration {
 
 // Toggle plays or pauses. At the end of the figure, it starts again from the beginning.
 func (p *pacer) Toggle() {
+	p.pauseLeft = 0 // whoever presses Play has finished reading
 	if end := p.player.Stops.FigureEnd; !p.player.IsPlaying() && end > 0 && p.player.T() == end {
 		p.player.ShowAt(p.player.Sides[0], p.figure.startCursor)
+		p.holdFirstCaption()
 	}
 	p.player.Toggle()
 }

@@ -18,7 +18,11 @@ import (
 func (p *Page) Scene(s *player.Side) view.Scene {
 	window, l := p.Timeline.Window(), p.Course.Lesson()
 	inScriptedStep := l != nil && !l.IsWalkthrough() && !l.HasTask()
+	isFigure := l == nil && p.Figure() != nil
+	hasStoryPanel := p.HasStory() && !p.Delivery.IsManual()
+	hasCaptions := isFigure && len(p.Figure().Layout().Captions) > 0
 	quorums, pointer := p.highlights()
+
 	return view.Scene{
 		Stage: view.ResolveStage(&s.Run, p.requestedStage(s)), IsPlayable: !p.Traits().IsWatchOnly && (l == nil || l.HasTask()),
 		Simplified: p.HasPlainLabels(), Quorums: quorums, Pointer: pointer,
@@ -26,8 +30,9 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 		Movers:         p.Delivery.Movers(s),
 		HidesAnswers:   p.awaitsPrediction(),
 		IsInteractive:  true,
-		IsBesideStory:  p.HasStory() && !p.Delivery.IsManual(),
-		IsBesideLogs:   l == nil && p.Figure() != nil && scene.HasRingAndLogs(p.Figure().Look.View),
+		IsBesideStory:  hasStoryPanel || hasCaptions,
+		IsWatchOnly:    isFigure && p.Traits().IsWatchOnly,
+		IsBesideLogs:   isFigure && scene.HasRingAndLogs(p.Figure().Look.View),
 		Run:            &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
 		Dark: p.Dark, Motionless: p.Player.ReducedMotion || !p.Player.IsPlaying(), Frontier: p.Player.End(),
 		TimelineSpan: window.Span, TimelineStart: window.Start, TimelineScale: &p.Timeline.Scale,

@@ -188,10 +188,21 @@ export function defineFigure(site) {
                 (lesson
                     ? `/learn/${lesson[2]}.start.en.svg`
                     : name
-                      ? `/s/${name}.svg?${look}${this.hasAttribute("height") ? `&width=${this.clientWidth < 560 ? 320 : 640}` : ""}`
+                      ? `/s/${name}.svg?${look}${this.posterSize()}`
                       : "/poster.svg");
             name && query.set(lesson ? "lesson" : "s", name);
             return {poster, page: `${home}/embed?${query}${name ? "" : src.hash}`};
+        }
+
+        // posterSize returns the parameters that make a poster as large as the figure, if that has a height.
+        posterSize() {
+            const heights = this.getAttribute("height")?.split(" ");
+            if (!heights) {
+                return "";
+            }
+            const [width, height] = this.clientWidth < 560 ? [320, heights[0]] : [640, heights.at(-1)];
+            const hasTwoSizes = this.getAttribute("view") === "flow";
+            return `&width=${width}${hasTwoSizes ? `&height=${height}` : ""}`;
         }
 
         start() {

@@ -11,6 +11,9 @@ import (
 
 // addBand adds the band of event i, if it has one.
 func (d *Diagram) addBand(i int) {
+	if d.HidesOverrides && isOverride(d.run.Event(i)) {
+		return
+	}
 	if continuesBand(d.run, i) {
 		d.Steps[len(d.Steps)-1].partition = len(d.partitions) - 1
 		return
@@ -36,6 +39,11 @@ func (d *Diagram) addBand(i int) {
 	}
 }
 
+// isOverride reports whether an event sets a parameter of a single node or link.
+func isOverride(e *trace.Event) bool {
+	return e.Kind == trace.Parameter && (e.Node != consensus.None || e.Peer != consensus.None)
+}
+
 // continuesBand reports whether event i exists, and shares the band of the event before it. An action has an event for
 // each group or link, and many writes can meet the same fate at once.
 func continuesBand(run *view.Run, i int) bool {
@@ -43,7 +51,7 @@ func continuesBand(run *view.Run, i int) bool {
 		return false
 	}
 	previous, e := run.Event(i-1), run.Event(i)
-	if e.Kind != previous.Kind || e.T != previous.T {
+	if e.Kind != previous.Kind || e.T != previous.T || isOverride(e) != isOverride(previous) {
 		return false
 	}
 	if e.Kind == trace.Account {

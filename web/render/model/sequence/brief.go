@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
 )
 
 // This file keeps the diagram short. Manual delivery is exempt, because whoever delivers a message wants to see what it did.
@@ -27,11 +28,11 @@ func (s *Step) WithoutCount() *Step {
 
 // hasOnly reports whether all events of a step have one of some kinds, or are bookkeeping.
 func (d *Diagram) hasOnly(s *Step, kinds ...trace.Kind) bool {
-	for i, end := d.run.StepEvents(s.Event); i < end; i++ {
+	for i, end := d.run.WholeStepEvents(s.Event); i < end; i++ {
 		switch kind := d.run.Event(i).Kind; kind {
 		case trace.Deliver, trace.Rule, trace.Progress, trace.TimerSet, trace.TimerCancel:
 		default:
-			if !slices.Contains(kinds, kind) {
+			if !slices.Contains(kinds, kind) && !view.IsInterception(kind) {
 				return false
 			}
 		}

@@ -71,6 +71,11 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 	var acked consensus.Index // the last uncommitted entry that the cause acknowledges for the first time
 	for i := first; i < end; i++ {
 		e := d.run.Event(i)
+		if view.IsInterception(e.Kind) { // not the node's doing
+			d.state.Apply(e)
+			continue
+		}
+
 		if d.isReason(e, o.RulesOff) {
 			o.hasReason = true
 			o.reason = reason{e.RuleNumber(), int(e.Outcome())}

@@ -43,7 +43,7 @@ type transfer struct{ offset, total, chunk uint32 }
 // trackPayload records what the message of a Send event carries, and whether it is a heartbeat.
 func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 	c := &x.payload
-	if !ContinuesStep(run, i) {
+	if !IsInterception(e.Kind) && !ContinuesWholeStep(run, i) { // the send after an interception may not have arrived yet
 		c.stepStart, c.nextRule, c.batches = i, i, c.batches[:0]
 	}
 	c.trackProgress(run, e)
@@ -138,7 +138,8 @@ func (c *payloadIndex) previousInBroadcast(run *Run, i int, info *spec.MessageIn
 	if info.Payload != spec.PayloadSlot || i <= c.stepStart {
 		return nil
 	}
-	previous, e := run.Event(i-1), run.Event(i)
+	previous := skipInterceptions(run, i-1, -1)
+	e := run.Event(i)
 	isSameKind := previous.Kind == trace.Send && previous.Sub == e.Sub
 	isSameExceptForLie := previous.D == e.D || previous.Lie() != e.Lie()
 	if !isSameKind || !isSameExceptForLie {

@@ -24,17 +24,59 @@ func ContinuesStep(run *Run, i int) bool {
 	return e.Kind.IsReport() || IsEffect(e.Kind) && e.Node == previous.Node
 }
 
+// IsInterception reports whether events of a kind can happen to a message as it leaves, as with "drop next" in a script.
+func IsInterception(k trace.Kind) bool {
+	return k == trace.Loss || k == trace.Delay || k == trace.Duplicate || k == trace.Lie
+}
+
+// skipInterceptions returns the first event from i on that is not an interception, going forward if dir is 1 and backward
+// if it is -1. It stops at the ends of the trace.
+func skipInterceptions(run *Run, i, dir int) *trace.Event {
+	const skippedMax = 16 // a damaged trace may have any number
+	for range skippedMax {
+		if !IsInterception(run.Event(i).Kind) || i+dir < 0 || i+dir >= run.Len() {
+			break
+		}
+		i += dir
+	}
+	return run.Event(i)
+}
+
+// ContinuesWholeStep is like [ContinuesStep], but an interception between two sends of a node does not end its step.
+func ContinuesWholeStep(run *Run, i int) bool {
+	if i <= 0 || i >= run.Len() {
+		return false
+	}
+	if ContinuesStep(run, i) {
+		return true
+	}
+
+	before := skipInterceptions(run, i-1, -1)
+	if before.Kind != trace.Send {
+		return false
+	}
+	after := skipInterceptions(run, i, 1)
+	return after.Kind == trace.Send && after.Node == before.Node && after.T == before.T
+}
+
 // StepEvents returns the range of the events of the step that has event i; see [ContinuesStep]. An event outside any
 // step forms a range of its own.
-func (run *Run) StepEvents(i int) (first, end int) {
+func (run *Run) StepEvents(i int) (first, end int) { return run.rangeAround(i, ContinuesStep) }
+
+// WholeStepEvents is like [Run.StepEvents], but keeps a broadcast together; see [ContinuesWholeStep].
+func (run *Run) WholeStepEvents(i int) (first, end int) {
+	return run.rangeAround(i, ContinuesWholeStep)
+}
+
+func (run *Run) rangeAround(i int, continues func(*Run, int) bool) (first, end int) {
 	if i < 0 || i >= run.Len() {
 		return 0, 0
 	}
 	first, end = i, i+1
-	for ContinuesStep(run, first) {
+	for continues(run, first) {
 		first--
 	}
-	for ContinuesStep(run, end) {
+	for continues(run, end) {
 		end++
 	}
 	return first, end

@@ -39,7 +39,12 @@ func (d *drawing) boxOf(index int) display.Box {
 	e := d.Run.Event(s.Event)
 	isLostOnTheWay := s.Kind == sequence.Loss && e.Peer.IsNode() && e.Cause() != trace.CauseDown
 	if isLostOnTheWay {
-		b.X += math.Copysign(d.grid.pitch/2-dotRadius, d.x(e.Peer)-d.x(s.Column))
+		// A cross beside the neighbor's label would seem to cancel that, and not show whom the message was for.
+		shortfall := d.grid.pitch / 6
+		if e.Cause() == trace.CausePartition { // at the wall
+			shortfall = d.grid.pitch/2 - dotRadius
+		}
+		b.X += math.Copysign(shortfall, d.x(e.Peer)-d.x(s.Column))
 	}
 	return b
 }
@@ -102,12 +107,26 @@ func (d *drawing) arrows() (all []arrow) {
 		}
 
 		a := d.openArrow(f.ID, progress)
+		if f.Held && d.Scene.Movers.Len() == 0 && !d.Scene.IsStill { // there is no button to lead to
+			a.to = a.from.Add(d.stub(f).Times(progress))
+		}
 		all = append(all, a)
 		if tip := display.BoxAround(a.to, display.Pt(8, 8)); tip.Overlaps(d.window) {
 			d.targets = append(d.targets, target{Box: tip, pick: view.Pick{Message: f.ID}})
 		}
 	}
 	return all
+}
+
+// stub returns the extent of a short arrow for a message. The farther away its receiver, the longer and flatter it is, so
+// that the stubs of a broadcast fan out. All stay within the gap below their row.
+func (d *drawing) stub(f *trace.Flight) display.Point {
+	const widthMin, widthPerColumn, columnsMax = 4, 12, 5
+	offset := float64(f.To) - float64(f.From)
+	columns := min(math.Abs(offset), columnsMax)
+	width := widthMin + widthPerColumn*columns
+	height := d.grid.arrowGap * (1 - columns/(columnsMax+2))
+	return display.Pt(math.Copysign(width, offset), height)
 }
 
 // isBetweenNodes reports whether a message has a column at each end. A damaged trace may lack its start.
@@ -167,7 +186,7 @@ func (d *drawing) closedArrow(message uint32, to, hue int, isFaded bool) arrow {
 // openArrow returns a message that has come a share of the way, from 0 to 1, to its receiver at the bottom edge.
 func (d *drawing) openArrow(message uint32, progress float64) arrow {
 	sent, _ := d.Run.MessageEvents(message)
-	goal := display.Pt(d.x(d.Run.Event(sent).Peer), d.end+edgeHeight/3)
+	goal := display.Pt(d.x(d.Run.Event(sent).Peer), d.end+d.edgeRoom/3)
 	if len(d.moves) > 0 {
 		goal.Y = max(goal.Y, d.bottom())
 	}

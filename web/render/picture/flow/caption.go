@@ -182,7 +182,7 @@ func messageHue(run *view.Run, message uint32) int {
 
 // addMessages names what a step sends, once for a whole broadcast.
 func (c *caption) addMessages(run *view.Run, d *sequence.Diagram, s *sequence.Step) {
-	for i, end := run.StepEvents(s.Event); i < end; i++ {
+	for i, end := run.WholeStepEvents(s.Event); i < end; i++ {
 		switch e := run.Event(i); {
 		case e.Kind != trace.Send && e.Kind != trace.Duplicate:
 		case e.Peer.IsClient():
@@ -213,7 +213,7 @@ func (c *caption) addCauses(run *view.Run, s *sequence.Step) (isLate bool) {
 		c.causes = countTexts(run, s.Count)
 	}
 	isExplained := false
-	for i, end := run.StepEvents(s.Event); i < end; i++ {
+	for i, end := run.WholeStepEvents(s.Event); i < end; i++ {
 		e := run.Event(i)
 		switch label, isOff := sequence.RuleLabel(run, e, s.RulesOff); {
 		case label == spec.LabelLate:

@@ -16,11 +16,11 @@ import (
 
 // Sizes in pixels.
 const (
-	headerHeight = 50.
-	seatHeight   = 15. // below the header in a live room
-	nodeRadius   = 15.
-	edgeHeight   = 30. // below the last row, where messages in flight grow
-	bandRadius   = 5.  // of the corners of a band
+	headerHeight   = 50.
+	headLineHeight = 15. // below the header: who runs a node, or its tier
+	nodeRadius     = 15.
+	edgeHeight     = 30. // below the last row, where messages in flight grow
+	bandRadius     = 5.  // of the corners of a band
 )
 
 // baselineShift is how far the baseline of a text is below its middle, as a share of the font size.
@@ -37,6 +37,7 @@ type drawing struct {
 	window   display.Box // the part of the surface that scrolls
 	placed   []placedRow // the rows in and near the window
 	end      float64     // the bottom of the last row
+	edgeRoom float64     // the height that stays free below it
 	moves    []move
 	evidence []int // the steps that a lesson points at
 }
@@ -63,10 +64,7 @@ func (p *Picture) draw(l *display.List, w, h float64, s *view.Scene) *drawing {
 		d.Theme = display.PanelTheme(s.Dark)
 	}
 	d.Layer(0)
-	top := headerHeight
-	if p.seats != nil {
-		top += seatHeight
-	}
+	top := d.headsBottom()
 	d.evidence = p.evidenceOf(s.Pointer)
 	notice, isBehind := d.frame(display.Box{Y: top, W: w, H: d.placeMoves(h) - top})
 	if notice.title != "" {
@@ -111,13 +109,17 @@ func (p *Picture) draw(l *display.List, w, h float64, s *view.Scene) *drawing {
 // frame divides an area among a notice, the summary and the window. isBehind is set if the visitor holds the picture
 // at another framing than the one that follows the cursor.
 func (d *drawing) frame(area display.Box) (notice cell, isBehind bool) {
+	if d.Scene.IsStill || !d.isSettled() { // a settled run leaves this room to the first rows
+		d.edgeRoom = edgeHeight
+	}
+
 	if d.Scene.IsStill {
 		notice, _ = d.frameStill(d.Scene, area.W, area.H)
 	} else {
 		notice = d.notice("", d.focus)
 		d.height = max(1, area.H-notice.bottom)
 		lag := d.lag(func(row int) float64 { return d.row(row).height })
-		d.latest = d.moved(position{row: d.rowCount}, d.edgeRoom()+rowGap-d.height-lag)
+		d.latest = d.moved(position{row: d.rowCount}, d.edgeRoom+rowGap-d.height-lag)
 		d.openLine(d.Scene.Selected)
 		following := d.following()
 		if !d.isScrolled && !d.isFrozen {
@@ -405,14 +407,6 @@ func (d *drawing) isSettled() bool {
 	eventCount := d.Scene.Cursor.Events
 	isWaiting := func(r view.RequestRecord) bool { return int(r.InvokeEvent) < eventCount && !r.EndsBefore(eventCount) }
 	return d.state.NodesWhere(view.KnowsDecision).Len() > 0 && !slices.ContainsFunc(d.Run.Index.Requests, isWaiting)
-}
-
-// edgeRoom returns the height to keep free below the last row. A settled run leaves it to the first rows.
-func (d *drawing) edgeRoom() float64 {
-	if d.isSettled() {
-		return 0
-	}
-	return edgeHeight
 }
 
 // drawEdge says below the last row why no new one appears, unless none is expected.

@@ -131,6 +131,9 @@ func (p *Picture) setGrid(g grid) {
 // index brings the diagram up to a scene, and drops what no longer applies.
 func (p *Picture) index(s *view.Scene) {
 	p.focus = focusOf(s, p.focus)
+	if s.HidesOverrides != p.diagram.HidesOverrides {
+		p.diagram = sequence.Diagram{HidesOverrides: s.HidesOverrides}
+	}
 	p.diagram.Words = wordsOf
 	isNew := p.diagram.Update(s.Run, s.Cursor.Events, p.focus)
 	key := textKey{s.Run, s.Run.Lang, s.Run.IsColoredByValue()}

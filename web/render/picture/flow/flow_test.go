@@ -122,7 +122,7 @@ func TestLabelsSayWhy(t *testing.T) {
 		},
 		{"nodes 9", 300 * ms, map[string]int{"Too many messages": 1}},
 	} {
-		got := textOf(draw(new(flow.Picture), 1000, 3000, sceneAt(t, c.script, c.at)))
+		got, _, _ := strings.Cut(textOf(draw(new(flow.Picture), 1000, 3000, sceneAt(t, c.script, c.at))), "|now|") // the heads follow
 		for text, count := range c.want {
 			if strings.Count(got, text) != count {
 				t.Errorf("want %q %d times in %s", text, count, got)

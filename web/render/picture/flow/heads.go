@@ -10,6 +10,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
+	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
@@ -22,6 +23,34 @@ type head struct {
 	hue          int
 	role, status string // the role's name, and what the visitor reads
 	isUp, leads  bool
+	accepted     shape.Chip // zero unless the node holds a value that replaces its status; see showsValues
+}
+
+// showsValues reports whether the heads say what each node has accepted. Without a leader, a role says little, and no
+// message shows that a proposer accepts its own proposal. The heads of a still are from before its rows.
+func (d *drawing) showsValues() bool {
+	traits := d.Shape().Traits()
+	return traits.HasChoices && traits.HasPromises && !sequence.HasLeader(d.Run) && !d.Scene.IsStill
+}
+
+// tierBelow returns the name of a node's tier if that stands below its head, because a value may take the place above.
+func (d *drawing) tierBelow(id consensus.NodeID) string {
+	if !d.showsValues() {
+		return ""
+	}
+	return wording.NodeTier(d.Run, d.Run.State(d.Scene.Cursor.Events), id)
+}
+
+// headsBottom returns where the heads end, with the lines below them.
+func (d *drawing) headsBottom() float64 {
+	bottom := headerHeight
+	if d.seats != nil {
+		bottom += headLineHeight
+	}
+	if d.tierBelow(1) != "" {
+		bottom += headLineHeight
+	}
+	return bottom
 }
 
 // headsAt returns a head for each column. That of a node that has not been added yet has only a name.
@@ -43,6 +72,13 @@ func (d *drawing) headsAt(at view.Cursor) []head {
 			h.role = role.Name
 			h.status = wording.NodeRole(d.Run, st, n)
 			h.hue = d.Run.NodeHue(at, n)
+		}
+
+		if d.showsValues() {
+			chips := d.Shape().Chips(shape.Moment{Run: d.Run, Cursor: at, State: st}, n)
+			if len(chips) > 0 && chips[0].Kind != shape.Wanted {
+				h.accepted = chips[0]
+			}
 		}
 	}
 	return heads
@@ -121,6 +157,12 @@ func (d *drawing) drawHead(h *head) {
 		seat = d.seats[h.id-1]
 	}
 	status := cmp.Or(seat.GoneLabel, seat.AwayLabel, h.status)
+	tier := d.tierBelow(h.id)
+	var values []string
+	if h.accepted.Index != 0 && status == h.status {
+		values = d.valueTexts(h)
+		status = values[0]
+	}
 
 	d.BeginTarget(h.id, d.Run.Lang.Clauses(status, seat.PersonName), "data-role", h.role)
 	showsAllNodes := d.Scene.IsStill && d.isAllFolded() // lines ignore the focus
@@ -132,10 +174,19 @@ func (d *drawing) drawHead(h *head) {
 
 	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
 	d.Label(display.Style{Fill: ink, FontSize: headFontSize, Bold: true, Align: display.Middle}, at.X, at.Y+4, d.Run.Name(h.id))
-	if h.leads {
+
+	plain := display.Style{Fill: d.Dim, FontSize: fontSizeMin, Align: display.Middle}
+	switch {
+	case h.leads:
 		d.DrawCrown(display.Box{X: at.X - 8, Y: b.Y - 13, W: 16, H: 10}, color)
-	} else if textWidth(status, fontSizeMin, false) < d.grid.pitch {
-		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Align: display.Middle}, at.X, b.Y-6, status)
+	case values != nil:
+		d.drawValue(h, values, display.Pt(at.X, b.Y/2))
+	case status != tier && textWidth(status, fontSizeMin, false) < d.grid.pitch:
+		d.Label(plain, at.X, b.Y-6, status)
+	}
+
+	if tier != "" {
+		d.Label(plain, at.X, d.headsBottom()-headLineHeight+fontSizeMin, display.Shorten(tier, d.grid.pitch-1, fontSizeMin, display.Sans))
 	}
 	if person := display.Shorten(seat.PersonName, d.grid.pitch/display.BoldWidthFactor, fontSizeMin, display.Sans); person != "" {
 		d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Bold: seat.IsLocal, Align: display.Middle}, at.X, headerHeight+fontSizeMin, person)
@@ -143,4 +194,36 @@ func (d *drawing) drawHead(h *head) {
 
 	d.Ungroup()
 	d.targets = append(d.targets, target{Box: b, pick: view.Pick{Node: h.id}})
+}
+
+// valueTexts returns the ways to say what a node has accepted, longest first.
+func (d *drawing) valueTexts(h *head) []string {
+	value := h.accepted.Text
+	proposal := d.Run.TermText(h.accepted.Cell.Term) + " · " + value
+	switch {
+	case !h.isUp:
+		return []string{d.Run.Lang.Clauses(h.status, proposal), d.Run.Lang.Clauses(h.status, value), value}
+	case h.accepted.Kind == shape.Chosen:
+		return []string{d.Run.Lang.Get("flow.decided", "value", value), value}
+	}
+	return []string{d.Run.Lang.Get("scene.accepted") + " " + proposal, proposal, value}
+}
+
+// drawValue draws the first of the texts that fits above a head. As in the rows, only a decision is solid.
+func (d *drawing) drawValue(h *head, texts []string, center display.Point) {
+	const padding, height = 6, 14
+	room := d.grid.pitch - padding - 1
+	text := display.Shorten(texts[len(texts)-1], room, fontSizeMin, display.Sans)
+	if i := slices.IndexFunc(texts, func(t string) bool { return textWidth(t, fontSizeMin, false) <= room }); i >= 0 {
+		text = texts[i]
+	}
+
+	hue := d.Run.EntryHue(h.accepted.Cell)
+	fill, ink := d.Paper, d.TextOfHue(hue)
+	if h.isUp && h.accepted.Kind == shape.Chosen {
+		fill, ink = d.ColorsOfHue(hue)
+	}
+	size := display.Pt(textWidth(text, fontSizeMin, false)+padding, height)
+	d.drawBox(display.Style{Fill: fill}, display.BoxAround(center, size))
+	d.Label(display.Style{Fill: ink, FontSize: fontSizeMin, Align: display.Middle}, center.X, center.Y+fontSizeMin*baselineShift, text)
 }

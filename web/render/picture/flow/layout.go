@@ -10,6 +10,7 @@ import (
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
+	"parley/web/render/text/wording"
 )
 
 // Sizes in pixels.
@@ -205,6 +206,7 @@ func (p *Picture) row(number int) *row {
 	}
 
 	r = &row{firstStep: first, replacedCount: replacedCount}
+	requestTop := 0.
 	for i := range steps {
 		s := &steps[i]
 		if s.IsReplaced(p.stepCount) {
@@ -218,12 +220,22 @@ func (p *Picture) row(number int) *row {
 			sent, _ := run.MessageEvents(s.Cause)
 			c.causeHue = messageHue(run, s.Cause)
 			c.sender = run.Event(sent).Node
+			if c.title != "" && p.hasDistantCause(s) {
+				label := wording.SentLabel(run, s.Cause).Text
+				c.causes = slices.Insert(c.causes, 0, run.Lang.Get("flow.gets", "label", label))
+			}
 		}
 
 		if s.IsBand() {
 			c.placeBand(&p.grid)
 		} else {
 			c.place(&p.grid, s.Column, p.grid.spanOf(s.Column, taken))
+		}
+
+		// The note of a request pushes its label down. A rival that came later must not seem to be first.
+		if c.request.text != "" {
+			c.moveDown(max(0, requestTop-c.box.Y))
+			requestTop = c.box.Y
 		}
 
 		// The text of the reply comes with later events, so isCurrent must reject this layout once the trace has grown.
@@ -243,6 +255,14 @@ func (p *Picture) row(number int) *row {
 	}
 	p.rows[number] = r
 	return r
+}
+
+// hasDistantCause reports whether the message that ends at a step was delayed for so long that its label may be out of sight.
+func (p *Picture) hasDistantCause(s *sequence.Step) bool {
+	const rowsMax, latenciesMax = 6, 4
+	from := &p.diagram.Steps[p.diagram.Arrow(s.Cause).From]
+	delay := p.key.run.Event(s.Event).T - p.key.run.Event(from.Event).T
+	return s.Row-from.Row > rowsMax && delay > latenciesMax*p.diagram.Latency()
 }
 
 // shareLabels moves the silent steps of a row to the label of their node, if it has one there.
@@ -275,6 +295,14 @@ func (c *cell) stack(lines []line, x float64) {
 		l.box.X, l.box.Y = x-l.box.W/2, c.bottom
 		c.lines = append(c.lines, l)
 		c.bottom += l.box.H
+	}
+}
+
+func (c *cell) moveDown(dy float64) {
+	c.box.Y += dy
+	c.bottom += dy
+	for i := range c.lines {
+		c.lines[i].box.Y += dy
 	}
 }
 

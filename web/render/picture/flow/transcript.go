@@ -63,7 +63,7 @@ func statementsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step, stepCoun
 	}
 
 	if c.reply.text != "" {
-		for i, end := run.StepEvents(s.Event); i < end; i++ {
+		for i, end := run.WholeStepEvents(s.Event); i < end; i++ {
 			if e := run.Event(i); e.Kind == trace.Send && e.Peer.IsClient() {
 				addArrow(e.ID)
 			}

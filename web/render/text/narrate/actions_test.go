@@ -27,7 +27,7 @@ func TestEveryActionIsTold(t *testing.T) {
 		{"raft", "cut n1 > n2", "from N1 to N2 is cut."},
 		{"raft", "cut n1 > n2; heal all", "from N1 to N2 is healed."},
 		{"raft", "partition n3", "The network is partitioned"},
-		{"raft", "drop next AppendEntries n1 > n2", "it was dropped by hand"},
+		{"raft", "drop next AppendEntries n1 > n2", "it was dropped"},
 		{"raft", "timeout n2; copy next RequestVote n2 > n3", "from N2 to N3 is duplicated"},
 		{"raft", "hold next AppendEntries n1 > n2 9ms", "from N1 to N2 is delayed"},
 		{"raft", "lie next AppendEntries-reply n2 > n1", "N2 lies"},

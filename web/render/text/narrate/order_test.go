@@ -80,7 +80,7 @@ func TestReasonForSeveralLossesIsPlural(t *testing.T) {
 		run            *view.Run
 		language, want string
 	}{
-		{dropped, "en", "are lost: they were dropped by hand."},
+		{dropped, "en", "are lost: they were dropped."},
 		{dropped, "zh", "它们被手动丢弃了"},
 		{lost, "en", "are lost: the network lost them."},
 		{lost, "zh", "网络把它们弄丢了"},

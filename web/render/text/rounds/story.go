@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sort"
 
-	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 )
@@ -20,7 +19,8 @@ type Story struct {
 	groups       []group // one for each line
 	lastGroups   []group // for each round before the fold, the last group as it was after that round
 
-	continuing []*round // see Cut
+	cut        int      // the event given to Cut
+	continuing []*round // the rounds that go on after it
 }
 
 // A group is the rounds of one line.
@@ -73,11 +73,13 @@ func (s *Story) countBegun(eventCount int) int {
 func (s *Story) Version() int { return s.applied + s.countBegun(s.present) }
 
 // Cut leaves out the rounds that begin at an event or later, until the next Update. A picture shows the steps from
-// there on, so a round that continues among them is only named. If hasTraffic is set, messages cross the cut, and the
+// there on, so a round that continues among them gets no verdict, and only the marks that it had by then.
+// If hasTraffic is set, messages cross the cut, and the
 // last round continues even if none of them has changed it yet.
 func (s *Story) Cut(event int, hasTraffic bool) {
 	begun := min(s.countBegun(event), len(s.lastGroups))
 	s.regroup(begun, begun)
+	s.cut = event
 	s.continuing = s.roundsAcross(event)
 	if n := len(s.groups); hasTraffic && n > 0 && s.groups[n-1].last.isOpen {
 		s.continuing = append(s.continuing, s.groups[n-1].last)
@@ -141,8 +143,10 @@ func (s *Story) Line(i int) Line {
 	switch lang := s.run.Lang; {
 	case !g.isSummary && slices.Contains(s.continuing, r):
 		p = s.name(*g)
-		l.Nodes = r.nodes.Intersect(consensus.SetOf(r.owner))
-		l.Refusers, l.Reporters = consensus.NodeSet{}, consensus.NodeSet{}
+		then := s.factsAtCut(r)
+		l.Nodes = then.nodes.Union(then.supporters)
+		l.Refusers = then.refusers.Minus(l.Nodes)
+		l.Reporters = then.reporters
 		l.IsSolid, l.IsFailure = false, false
 		l.IsUnfinished = true
 	case g.givenUp > 1 && g.attempts == 0:
@@ -152,6 +156,17 @@ func (s *Story) Line(i int) Line {
 	}
 	l.Sentence, l.Brief = p.sentences(s.run.Lang)
 	return l
+}
+
+// factsAtCut returns what was true of a round before the event given to Cut.
+func (s *Story) factsAtCut(r *round) *facts {
+	then := &r.facts
+	for i := s.applied - 1; i >= 0 && s.changes[i].event >= s.cut; i-- {
+		if s.changes[i].round == r {
+			then = &s.changes[i].other
+		}
+	}
+	return then
 }
 
 // name describes a group without a count or a verdict.
