@@ -494,7 +494,7 @@ func TestATallyDoesNotAnswerTheQuestion(t *testing.T) {
 }
 
 func TestTheFirstPaxosLessonShowsWhatItSays(t *testing.T) {
-	p, _ := pagetest.Learn(t, "/learn/paxos-one-value/7", pagetest.Storage{})
+	p, _ := pagetest.Learn(t, "learn/paxos-one-value/7", pagetest.Storage{})
 	s := p.Scene(p.Side())
 	if shown := scene.Describe("flow", &s, 956, 4000); strings.Contains(shown, "Latency") {
 		t.Errorf("the flow shows how the lesson is staged: %s", shown)

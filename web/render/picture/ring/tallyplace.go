@@ -271,12 +271,17 @@ func (s *labelSearch) penalty(q *shape.Tally, place display.Box, toNode float64)
 	return cost
 }
 
-// coversLinkOf reports whether a box covers the middle of one of a node's links. id may be None.
+// coversLinkOf reports whether a box covers a message of a node halfway to its receiver. id may be None.
 func (l *layout) coversLinkOf(id consensus.NodeID, b display.Box) bool {
-	const clearance = 22 // a message flies beside the link, and has a label
-	return id.IsNode() && slices.ContainsFunc(l.Nodes, func(p display.Point) bool {
-		return b.DistanceTo(display.Lerp(l.Nodes[id-1], p, .5)) < clearance
-	})
+	const halfPillHeight = 11
+	for i := range l.Nodes {
+		if peer := consensus.NodeID(i + 1); id.IsNode() && peer != id {
+			if lane, ok := l.Lane(id, peer); ok && b.DistanceTo(lane.PointAt(.5)) < halfPillHeight {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // reachesIntoRing reports whether a box reaches into the polygon of the nodes, grown by a margin in pixels.
