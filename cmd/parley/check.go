@@ -17,11 +17,11 @@ import (
 	"parley/cmd/parley/article"
 	"parley/content"
 	"parley/internal/stray"
-	"parley/server/picture/offline"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
 	"parley/server/site/dist"
 	"parley/server/site/sitegen"
+	"parley/web/render/export/snippet"
 )
 
 const checkUsage = `Checks articles and lessons against the runs they describe, and prints each error with its file and line.
@@ -250,5 +250,5 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 func posterName(page, id, title string) string {
 	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // an id must not lead outside the folder of the posters
 	pageName := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page))
-	return pageName + "-" + cmp.Or(id, offline.FileName(title))
+	return pageName + "-" + cmp.Or(id, snippet.FileName(title))
 }

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/consensus/spec"
 	"parley/server/picture/export"
+	"parley/web/render/export/snippet"
 )
 
 // complete answers a shell's request for completions. args has Cobra's hidden command, the words before the cursor,
@@ -98,6 +99,8 @@ func flagValues(c *cobra.Command, f *pflag.Flag) (names []string) {
 		return spec.LieNames[:]
 	case "view":
 		return export.Views
+	case "snippet":
+		return snippet.ElementForms
 	case "theme":
 		return export.Themes
 	case "format":

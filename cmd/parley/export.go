@@ -10,10 +10,13 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"parley/consensus"
 	"parley/consensus/sim/replay/rerun"
 	"parley/server/links"
 	"parley/server/picture/export"
 	"parley/server/picture/poster"
+	"parley/web/render/export/snippet"
+	"parley/web/render/model/playback"
 	"parley/web/render/picture/scene"
 )
 
@@ -29,6 +32,12 @@ for your article.
 
 With -dir, export all figures in one command, so that those with the same name get different files. The
 command says which files of an earlier export it replaced, and refuses to replace any others.
+It prints a snippet for each figure, to paste into your article. For a site generator, -path says where the
+published site has DIR, and -snippet selects the syntax: mdx for Docusaurus, vue for VitePress. With those two, the site must
+load DIR/embed.js itself. docs/embed.md has the setup and the command for each generator.
+
+If a script has captions but no "for" line, its pages and images end at the last caption, or one second after a
+later action.
 
 A lesson can be exported as a standalone page too, with all its languages. Pass its link, /learn/leader-crash
 or /learn/leader-crash/3 to start at step 3, or the directory of a lesson of your own.
@@ -49,7 +58,8 @@ show something that never happened. The exit status is then 4.
 // exportOptions are the flags of parley export.
 type exportOptions struct {
 	export.Options
-	dir, siteURL string
+	dir, siteURL            string
+	publicPath, snippetForm string
 }
 
 var exportFormats = slices.Concat(export.Formats, []string{formatPage})
@@ -64,6 +74,9 @@ func newExportFlags(o *exportOptions) *pflag.FlagSet {
 	f.StringVar(&o.Detail, "detail", "", "`LEVEL` of a flow image: messages, rounds (default: as many messages as fit)")
 	f.StringVar(&o.Theme, "theme", "", "color `THEME` of the image: "+strings.Join(export.Themes, ", "))
 	f.StringVar(&o.dir, "dir", "", "write the pages (html) of several runs to `DIR`")
+	f.StringVar(&o.publicPath, "path", "",
+		"`PATH` of -dir on the published site, such as /blog/figures (default: beside the article)")
+	f.StringVar(&o.snippetForm, "snippet", "", "`SYNTAX` of what -dir prints: "+strings.Join(snippet.ElementForms, ", ")+" (default: html)")
 	f.StringVar(&o.siteURL, "site", "",
 		"`URL` of the playground that a page (html) links to (default: no link)")
 	f.BoolVar(&o.Captions, "captions", false, "add the title and the caption to a png")
@@ -75,6 +88,9 @@ func newExportFlags(o *exportOptions) *pflag.FlagSet {
 func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	if !slices.Contains(exportFormats, o.Format) {
 		return wrongUsage(fmt.Errorf("-format must be one of %s, not %q", strings.Join(exportFormats, ", "), o.Format))
+	}
+	if err := o.checkSnippetFlags(); err != nil {
+		return wrongUsage(err)
 	}
 	if o.Format == formatPage {
 		return o.exportPages(ctx, c)
@@ -95,7 +111,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	}
 
 	o.applyLinkDefaults(src.look)
-	exported, err := export.Make(ctx, &src.recording.Script, src.endTime(), o.Options)
+	exported, err := export.Make(ctx, &src.recording.Script, o.endOf(src), o.Options)
 	switch {
 	case err == nil:
 		_, err = c.stdout.Write(exported)
@@ -103,6 +119,29 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 		err = wrongInput(err)
 	}
 	return err
+}
+
+// endOf returns where the export of a source ends. A script without a length usually runs for ten seconds, by which time
+// its last caption may have become false. So a picture of it ends with its story, unless the flags ask for more.
+func (o *exportOptions) endOf(s *source) consensus.Time {
+	script := &s.recording.Script
+	isOpenEndedStory := !s.isRecorded && script.Duration == 0 && len(script.Markers) > 0
+	isPicture := o.Format != "json" && o.Format != "mermaid"
+	if !isOpenEndedStory || !isPicture {
+		return s.endTime()
+	}
+
+	end := script.LastLineTime()
+	if lastCaption := script.Markers[len(script.Markers)-1].At; end > lastCaption || end == 0 {
+		end += consensus.Second // the reader has yet to see what comes of the last line
+	}
+
+	for _, text := range []string{o.From, o.Until} {
+		if moment, err := playback.ParseNamedMoment(text, script.Markers); err == nil && (moment.Event >= 0 || moment.T > end) {
+			return s.endTime()
+		}
+	}
+	return min(end, s.endTime())
 }
 
 // applyLinkDefaults takes an option from the link if no flag has set it.
@@ -140,6 +179,9 @@ func (s *source) checkReproducible(ctx context.Context) error {
 	}
 	state, text, err := verifyRecording(ctx, &s.recording, poster.LocalBudget.Events)
 	if state == rerun.Differs {
+		if !s.isLink {
+			text += "; if you edited the file, record it again: parley run FILE -format link | parley link - > NEW"
+		}
 		return &exitError{status: statusDiffers, err: errors.New("nothing was exported: " + text)}
 	}
 	return err

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"parley/cmd/parley/article"
+	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/replay/rerun"
 	"parley/server/links"
@@ -29,6 +30,22 @@ const formatPage = "html"
 
 // exportMarker is the file in which parley export -dir and parley check -posters list the files that they wrote.
 const exportMarker = ".parley-export"
+
+// phonePosterSuffix follows a figure's name in that of its narrow poster.
+const phonePosterSuffix = ".phone.svg"
+
+// checkSnippetFlags returns an error if -path or -snippet is invalid.
+func (o *exportOptions) checkSnippetFlags() error {
+	switch {
+	case o.dir == "" && (o.publicPath != "" || o.snippetForm != ""):
+		return errors.New("-path and -snippet require -format html and -dir")
+	case o.snippetForm != "" && !slices.Contains(snippet.ElementForms, o.snippetForm):
+		return fmt.Errorf("-snippet must be one of %s, not %q", strings.Join(snippet.ElementForms, ", "), o.snippetForm)
+	case strings.ContainsAny(o.publicPath, `:?#\"`) || strings.HasPrefix(o.publicPath, "//"):
+		return fmt.Errorf("-path must be only the path of an address, such as /blog/figures, not %q", o.publicPath)
+	}
+	return nil
+}
 
 // exportPages writes runs and lessons as pages: one to standard output, or all to a folder.
 func (o *exportOptions) exportPages(ctx context.Context, c *invocation) error {
@@ -81,7 +98,10 @@ func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []
 		fmt.Fprintln(c.stderr, "Replaced", file)
 	}
 	for i := range figures {
-		fmt.Fprintln(c.stdout, embeddingHTML(&figures[i], filepath.Base(o.dir), names[i]))
+		if i > 0 {
+			fmt.Fprintln(c.stdout) // in Markdown, this ends a block of HTML
+		}
+		fmt.Fprintln(c.stdout, o.snippetOf(&figures[i], names[i]))
 	}
 	return nil
 }
@@ -110,7 +130,7 @@ func (o *exportOptions) figureOf(ctx context.Context, c *invocation, arg string)
 	if figure, err = s.offlineFigure(ctx, *o); err != nil {
 		return figure, "", wrongInput(err)
 	}
-	return figure, cmp.Or(s.address.Scenario, offline.FileName(figure.Title), "figure"), nil
+	return figure, cmp.Or(s.address.Scenario, snippet.FileName(figure.Title), "figure"), nil
 }
 
 // withOwnLesson checks the lesson in a folder. It returns the site with that lesson added, and the lesson's name.
@@ -169,16 +189,20 @@ func claimFileName(usedNames map[string]bool, name string) string {
 	return free
 }
 
-// embeddingHTML returns the HTML that puts a saved page into an article.
-func embeddingHTML(figure *offline.Figure, folder, name string) string {
+// snippetOf returns the text that puts a saved page into an article.
+func (o *exportOptions) snippetOf(figure *offline.Figure, name string) string {
+	folder := strings.TrimSuffix(cmp.Or(o.publicPath, filepath.Base(o.dir)), "/")
+	stem := folder + "/" + name
 	embedding := snippet.Figure{
-		Site: folder, Title: figure.Title, Address: folder + "/" + name + ".html", Picture: folder + "/" + name + ".svg",
-		Attributes: []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
+		Site: folder, Title: figure.Title, Address: stem + ".html", Picture: stem + ".svg",
+		PhonePicture: strings.ReplaceAll(stem, " ", "%20") + phonePosterSuffix, // in srcset, a space ends the address
+		ID:           "figure-" + name,                                         // a heading with the same title gets the bare name
+		Attributes:   []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
 	}
-	return embedding.Snippet("html")
+	return embedding.Snippet(cmp.Or(o.snippetForm, "html"))
 }
 
-// addPageFiles adds a page, the files that it needs, and its picture to files.
+// addPageFiles adds a page, the files that it needs, and its posters to files.
 func addPageFiles(files map[string][]byte, figure *offline.Figure, name string) error {
 	page, scriptName, script, err := figure.WithSharedScript()
 	if err != nil {
@@ -187,6 +211,7 @@ func addPageFiles(files map[string][]byte, figure *offline.Figure, name string) 
 	files[scriptName] = script
 	files[name+".html"] = page
 	files[name+".svg"] = figure.Wide.SVG
+	files[name+phonePosterSuffix] = figure.Narrow.SVG
 
 	for _, name := range []string{"embed.js", "licenses.txt"} {
 		if files[name], err = figure.ReadSiteFile(name); err != nil {
@@ -208,7 +233,7 @@ func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Fi
 		return offline.Figure{}, err
 	}
 
-	run, err := s.runForCurrentEngine()
+	run, err := s.runForCurrentEngine(o.endOf(s))
 	if err != nil {
 		return offline.Figure{}, err
 	}
@@ -216,9 +241,9 @@ func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Fi
 }
 
 // runForCurrentEngine returns the source as a run of the engine's current version, because an exported page contains no
-// older versions. A script is simulated. A recording is relabeled with the current epochs (version numbers), so the
+// older versions. A script is simulated until end. A recording is relabeled with the current epochs (version numbers), so the
 // caller must have called checkReproducible.
-func (s *source) runForCurrentEngine() (links.Run, error) {
+func (s *source) runForCurrentEngine(end consensus.Time) (links.Run, error) {
 	if s.address.Scenario != "" {
 		run, _ := links.FindScenario(s.address.Scenario)
 		return run, nil
@@ -230,7 +255,7 @@ func (s *source) runForCurrentEngine() (links.Run, error) {
 	recording := s.recording
 	switch current := config.Epochs(); {
 	case !s.isRecorded:
-		if recording, err = rerun.Record(recording.Script, config, s.endTime(), defaultEventLimit); err != nil {
+		if recording, err = rerun.Record(recording.Script, config, end, defaultEventLimit); err != nil {
 			return links.Run{}, err
 		}
 	case s.address.Code != "" && recording.Epochs == current:

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"parley/internal/stray"
 )
 
 // TestPages makes pages that run without a server. A browser test opens them.
@@ -44,9 +46,9 @@ func TestPages(t *testing.T) {
 	for _, f := range files {
 		names = append(names, regexp.MustCompile(`\.[0-9a-f]{12}`).ReplaceAllString(f.Name(), ""))
 	}
-	if got, want := strings.Join(names, " "), ".parley-export a-short-run-2.html a-short-run-2.svg a-short-run.html a-short-run.svg "+
+	if got, want := strings.Join(names, " "), ".parley-export a-short-run-2.html a-short-run-2.phone.svg a-short-run-2.svg a-short-run.html a-short-run.phone.svg a-short-run.svg "+
 		"embed.js licenses.txt parley.js "+
-		"raft-leader-crash-2.html raft-leader-crash-2.svg raft-leader-crash.html raft-leader-crash.svg synod-duelling.html synod-duelling.svg"; got != want {
+		"raft-leader-crash-2.html raft-leader-crash-2.phone.svg raft-leader-crash-2.svg raft-leader-crash.html raft-leader-crash.phone.svg raft-leader-crash.svg synod-duelling.html synod-duelling.phone.svg synod-duelling.svg"; got != want {
 		t.Errorf("the folder has\n%s\nwant\n%s", got, want)
 	}
 
@@ -63,6 +65,9 @@ func TestPages(t *testing.T) {
 		{[]string{"#s=raft-minority", "#s=raft-figure-8"}, "expected one LINK or FILE"},
 		{[]string{"-width", "300", "#s=raft-minority"}, "fills its window"},
 		{[]string{"-view", "telepathy", "#s=raft-minority"}, "The view must be one or more of"},
+		{[]string{"-path", "/blog", "#s=raft-minority"}, "require -format html and -dir"},
+		{[]string{"-dir", dir, "-snippet", "iframe", "#s=raft-minority"}, "one of html, mdx, vue"},
+		{[]string{"-dir", dir, "-path", "https://blog.example/figures", "#s=raft-minority"}, "such as /blog/figures"},
 		{[]string{"-t", "m99", "#s=raft-minority"}, "m99"},
 	} {
 		if r := parley("", append([]string{"export", "-format", "html"}, c.args...)...); r.status != 2 || r.stdout != "" || !strings.Contains(r.stderr, c.says) {
@@ -124,5 +129,76 @@ func TestLinksUnderASubPath(t *testing.T) {
 	}
 	if r := parley("", "link", filepath.Join(dir, "short.recording")); r.status != 0 {
 		t.Errorf("a file in a folder named s: %s", r.stderr)
+	}
+}
+
+func TestSnippetsForASiteUnderASubPath(t *testing.T) {
+	needSite(t)
+	root := t.TempDir()
+	for form, want := range map[string]string{
+		"html": `srcset="/blog/figures/raft-minority.phone.svg" /><img src="/blog/figures/raft-minority.svg"`,
+		"mdx":  `srcSet="/blog/figures/raft-minority.phone.svg" /><img src="/blog/figures/raft-minority.svg"`,
+		"vue":  `:srcset="'/blog/figures/raft-minority.phone.svg'" /><img :src="'/blog/figures/raft-minority.svg'"`,
+	} {
+		made := parley("", "export", "-format", "html", "-dir", filepath.Join(root, "figures"), "-path", "/blog/figures/", "-snippet", form, "raft-minority")
+		hasScript := strings.Contains(made.stdout, `<script async src="/blog/figures/embed.js">`)
+		if !strings.Contains(made.stdout, want) || hasScript != (form == "html") {
+			t.Errorf("%s: %+v", form, made)
+		}
+
+		for folder, status := range map[string]int{"/figures/": statusOK, "/pictures/": statusUsage} {
+			post := strings.ReplaceAll(made.stdout, "/figures/", folder) + `<a data-parley-goto="figure-raft-minority#m2">`
+			writeFiles(t, root, map[string]string{"posts/raft/index.html": post})
+			if r := parley("", "check", filepath.Join(root, "posts")); r.status != status {
+				t.Errorf("%s, with the figure in %s: %+v", form, folder, r)
+			}
+		}
+	}
+
+	poster, err := os.ReadFile(filepath.Join(root, "figures", "raft-minority.phone.svg"))
+	if !strings.Contains(string(poster), `viewBox="0 0 320 `) {
+		t.Errorf("the phone's poster is not narrow (error: %v): %.200s", err, poster)
+	}
+}
+
+func TestAFigureEndsWithItsStory(t *testing.T) {
+	needSite(t)
+	story, err := os.ReadFile("testdata/story.script")
+	if err != nil {
+		t.Fatal(err)
+	}
+	recordingOf := regexp.MustCompile(`name="parley-recording" content="([^"]+)"`)
+	for _, c := range []struct{ script, until, want string }{
+		{string(story), "", "end 500ms"},
+		{string(story), "m2", "end 500ms"},
+		{string(story), "2s", "end 10s"},
+		{string(story) + "at 600ms crash n2\n", "", "end 1.6s"},
+		{"for 3s\n" + string(story), "", "end 3s"},
+		{"at 600ms crash n2\n", "", "end 10s"},
+	} {
+		dir := t.TempDir()
+		made := parley(c.script, "export", "-format", "html", "-dir", dir, "-until", c.until, "-")
+		pages, _ := stray.Glob(filepath.Join(dir, "*.html"))
+		if len(pages) != 1 {
+			t.Fatalf("%+v", made)
+		}
+		page, _ := os.ReadFile(pages[0])
+		if got := parley("", "link", "#"+string(recordingOf.FindSubmatch(page)[1])).stdout; !strings.Contains(got, "\n"+c.want+" ") {
+			t.Errorf("with -until %q, want %q in\n%s", c.until, c.want, got)
+		}
+	}
+}
+
+func TestAnEditedRecordingCanBeRecordedAgain(t *testing.T) {
+	const file = "testdata/edited.recording"
+	refusal := parley("", "export", file)
+	if refusal.status != statusDiffers || !strings.Contains(refusal.stderr, "parley run FILE -format link | parley link -") {
+		t.Fatalf("%+v", refusal)
+	}
+
+	link := parley("", "run", file, "-format", "link").stdout
+	recording := parley(link, "link", "-").stdout
+	if r := parley(recording, "export", "-"); r.status != statusOK || !strings.Contains(recording, "set x 2\n") || !strings.Contains(recording, "end 1.2358s") {
+		t.Errorf("after following that advice: %s\n%s", r.stderr, recording)
 	}
 }

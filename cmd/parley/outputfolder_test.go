@@ -148,7 +148,7 @@ func TestExportReplacesOnlyItsOwnFiles(t *testing.T) {
 	}
 	r = export("", "/embed?s=raft-figure-8&t=m3")
 	figure := filepath.Join(dir, "raft-figure-8")
-	if r.status != statusOK || r.stderr != "Replaced "+figure+".html\nReplaced "+figure+".svg\n" {
+	if r.status != statusOK || r.stderr != "Replaced "+figure+".html\nReplaced "+figure+".phone.svg\nReplaced "+figure+".svg\n" {
 		t.Errorf("the second export: %+v", r)
 	}
 }

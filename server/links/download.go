@@ -17,6 +17,7 @@ import (
 	"parley/server/picture/offline"
 	"parley/server/picture/poster"
 	"parley/web/lesson"
+	"parley/web/render/export/snippet"
 	"parley/web/render/picture/scene"
 	"parley/web/texts"
 )
@@ -69,7 +70,7 @@ func downloadName(id string, run *Run) string {
 	if _, isScenario := FindScenario(id); isScenario {
 		return id + ".html"
 	}
-	return cmp.Or(offline.FileName(run.Script.Title), id) + ".html"
+	return cmp.Or(snippet.FileName(run.Script.Title), id) + ".html"
 }
 
 // offlinePage returns the figure of a run as one HTML file, without the script that all downloads share

@@ -62,17 +62,29 @@ func resolveReference(page, reference string) string {
 }
 
 // resolveFile returns the file that a reference from a folder leads to. A reference that begins with / starts at the root
-// of the site. That is taken to be the nearest folder which has the file.
+// of the host. The site may be published under a sub-path that its folder knows nothing of, so leading elements of the
+// reference are dropped if necessary, but not the file's own folder.
 func resolveFile(dir, reference string) string {
-	name := filepath.FromSlash(reference)
-	if root, err := filepath.Abs(dir); err == nil && strings.HasPrefix(reference, "/") {
-		for ; root != filepath.Dir(root); root = filepath.Dir(root) {
-			if _, err := os.Stat(filepath.Join(root, name)); err == nil {
-				return filepath.Join(root, name)
+	if rest, isAbsolute := strings.CutPrefix(reference, "/"); isAbsolute {
+		elements := strings.Split(rest, "/")
+		for i := range max(1, len(elements)-1) {
+			if file, ok := findUpward(dir, filepath.Join(elements[i:]...)); ok {
+				return file
 			}
 		}
 	}
-	return filepath.Join(dir, name)
+	return filepath.Join(dir, filepath.FromSlash(reference))
+}
+
+// findUpward looks for a relative file name in a folder, and then in the folders above it.
+func findUpward(dir, name string) (file string, ok bool) {
+	for root, err := filepath.Abs(dir); err == nil && root != filepath.Dir(root); root = filepath.Dir(root) {
+		file = filepath.Join(root, name)
+		if _, err := os.Stat(file); err == nil {
+			return file, true
+		}
+	}
+	return "", false
 }
 
 // download is the response to a GET request.

@@ -130,7 +130,7 @@ func (t *textReader) checkComplete() error {
 	case t.recording.Epochs.Engine == 0:
 		return errors.New("the line with the epochs is missing, for example: epoch 1 world 1")
 	case !t.hasEnded:
-		return errors.New("the last line is missing, for example: end 3.2s digest 0123456789abcdef")
+		return errors.New("the last line is missing, for example: end 3.2s digest 0123456789abcdef; to make this a script, delete the lines with epoch and digest")
 	case len(t.recording.Checks) != len(t.recording.Script.Actions):
 		return errors.New("each action needs its digest on the next line, for example: digest 0123456789abcdef")
 	}

@@ -298,6 +298,9 @@ func (a *Action) parseLink(s *scanner) (err error) {
 		s.next()
 		return nil
 	}
+	if a.Kind == Heal && s.peek() == "" {
+		return errors.New("write heal all for the whole network, or heal n1 > n2 for one link")
+	}
 	if a.Kind == SetParameter && !s.nextIsEndpoint() {
 		return nil
 	}

@@ -301,6 +301,7 @@ func TestRefusals(t *testing.T) {
 		{"at 2s mark " + strings.Repeat("x", 401), `line 1: "at 2s mark ` + strings.Repeat("x", 49) + `…": a caption can be at most 400 bytes, not 401`},
 		{"at 2 mark x", `line 1: "at 2 mark x": "2" is not a time; write it as 1.5s, 10ms, 200us or 50ns`},
 		{"mark x", `line 1: "mark x": an action needs a time: at 1s mark x`},
+		{"at 1s heal", `write heal all`},
 		{"at 1s crash", `expected a node, for example n1`},
 		{"at 1s crash c1", `there are 5 nodes, n1 to n5`},
 		{"at 1s crash x1", `"x1" is not a node or a client; nodes are n1, n2 and so on, clients are c1, c2 and so on`},

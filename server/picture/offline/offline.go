@@ -20,7 +20,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 )
 
 // ReadFileFunc returns the content of a file of the site.
@@ -68,16 +67,6 @@ var unusedAsset = regexp.MustCompile(
 // by mistake. %s is replaced by further sources of scripts.
 const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data: %s; " +
 	"worker-src blob:; style-src 'unsafe-inline' blob:; img-src data:"
-
-const fileNameBytesMax = 60
-
-// FileName turns the title of a run into the name of a file, without an extension. It returns "" if the title has no
-// letter or digit.
-func FileName(title string) string {
-	words := strings.FieldsFunc(strings.ToLower(title), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
-	name := strings.Join(words, "-")
-	return strings.ToValidUTF8(name[:min(len(name), fileNameBytesMax)], "")
-}
 
 // SingleFile returns the page as one file. The file begins with a comment that holds the HTML to paste into an article.
 // That HTML refers to the file as fileName.

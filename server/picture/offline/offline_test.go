@@ -70,11 +70,3 @@ func TestFolder(t *testing.T) {
 		t.Error("without a site, the page has a link to one")
 	}
 }
-
-func TestFileNames(t *testing.T) {
-	for title, want := range map[string]string{"Two leaders, ../one term?": "two-leaders-one-term", "a" + strings.Repeat("选", 20): "a" + strings.Repeat("选", 19)} {
-		if got := FileName(title); got != want {
-			t.Errorf("the file of %q is %q", title, got)
-		}
-	}
-}

@@ -1,10 +1,16 @@
 // Package snippet writes the HTML, MDX or Markdown with which an author embeds a run or a lesson as a figure.
 package snippet
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+)
 
 // Forms are the forms in which a figure can be put into a page.
 var Forms = [...]string{"html", "mdx", "markdown", "iframe"}
+
+// ElementForms are the ways to write the element <parley-play>: for HTML and Markdown, for MDX, and for a Vue template.
+var ElementForms = []string{"html", "mdx", "vue"}
 
 // Figure is a run or a lesson that is embedded in another site.
 type Figure struct {
@@ -60,17 +66,17 @@ func (l *Look) Attributes() (all []Attribute) {
 	return all
 }
 
-// Snippet returns the text that embeds the figure. form is one of Forms.
+// Snippet returns the text that embeds the figure. form is one of Forms or ElementForms.
 func (f *Figure) Snippet(form string) string {
 	switch form {
 	case "markdown":
 		return f.markdown()
 	case "iframe":
 		return f.iframe()
-	case "mdx":
-		return f.element(true /* isJSX */) // React 18 does not run a script that it renders, so the site has to load it
+	case "mdx", "vue":
+		return f.element(form) // Neither React 18 nor Vue runs a script that it renders, so the site has to load it
 	}
-	return f.element(false /* isJSX */) + "\n" + `<script async src="` + f.Site + `/embed.js"></script>`
+	return f.element(form) + "\n" + `<script async src="` + f.Site + `/embed.js"></script>`
 }
 
 // markdown returns a link to the figure, with its picture if it has one.
@@ -90,10 +96,16 @@ func (f *Figure) iframe() string {
 }
 
 // element returns the element <parley-play>, which shows a linked picture until its script loads.
-func (f *Figure) element(isJSX bool) string {
+func (f *Figure) element(form string) string {
 	srcset := "srcset"
 	style := func(css string) string { return ` style="` + css + `"` }
-	if isJSX { // React rejects a style that is a string; the script sets the same styles
+	source := func(name, address string) string { return name + `="` + EscapeHTML(address) + `"` }
+	switch form {
+	case "vue": // Vite would import a plain address as a file, and add the site's base to it
+		source = func(name, address string) string {
+			return ":" + name + `="'` + EscapeHTML(strings.ReplaceAll(address, "'", "%27")) + `'"`
+		}
+	case "mdx": // React rejects a style that is a string; the script sets the same styles
 		srcset = "srcSet"
 		style = func(string) string { return "" }
 	}
@@ -101,10 +113,10 @@ func (f *Figure) element(isJSX bool) string {
 
 	// The styles reserve the space, so that nothing jumps when the figure starts. They also override the page's rules for
 	// links and images: reveal.js positions its links, which would leave the picture no width.
-	image := `<img src="` + EscapeHTML(f.Picture) + `" alt="` + EscapeHTML(f.Title) + `" width="640" height="` + wide + `"` +
+	image := `<img ` + source("src", f.Picture) + ` alt="` + EscapeHTML(f.Title) + `" width="640" height="` + wide + `"` +
 		style("position:absolute;inset:0;width:100%;height:100%;margin:0") + ` />`
 	if f.PhonePicture != "" {
-		image = `<picture><source media="(max-width:599px)" ` + srcset + `="` + EscapeHTML(f.PhonePicture) + `" />` + image + `</picture>`
+		image = `<picture><source media="(max-width:599px)" ` + source(srcset, f.PhonePicture) + ` />` + image + `</picture>`
 	}
 
 	return `<parley-play` + f.attributesHTML() + style("display:block;position:relative;padding-top:"+HeightCSS(narrow, wide, "100%")) + `>
@@ -150,3 +162,13 @@ var (
 	// markdownEscaper replaces the characters that would be markup in Markdown.
 	markdownEscaper = strings.NewReplacer("[", "(", "]", ")", "<", "‹", ">", "›", "`", "'", `\`, "/", "!", ".")
 )
+
+const fileNameBytesMax = 60
+
+// FileName turns the title of a run into the name of a file, without an extension. It returns "" if the title has no
+// letter or digit.
+func FileName(title string) string {
+	words := strings.FieldsFunc(strings.ToLower(title), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
+	name := strings.Join(words, "-")
+	return strings.ToValidUTF8(name[:min(len(name), fileNameBytesMax)], "")
+}

@@ -29,3 +29,11 @@ func TestTheFormsOfAFigure(t *testing.T) {
 		t.Errorf("without a picture the figure is %s and %s", html, markdown)
 	}
 }
+
+func TestFileNames(t *testing.T) {
+	for title, want := range map[string]string{"Two leaders, ../one term?": "two-leaders-one-term", "a" + strings.Repeat("选", 20): "a" + strings.Repeat("选", 19)} {
+		if got := FileName(title); got != want {
+			t.Errorf("the file of %q is %q", title, got)
+		}
+	}
+}
