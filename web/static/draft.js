@@ -98,17 +98,20 @@ function mend(old, next) {
 
 // The preview. When the figure changes, the old one stays until the new one is ready.
 let shown, coming;
-let moment = "";
+let moment = ""; // where the editor has last sent the preview
+let wanted = ""; // the same, or where the author has gone since
+let isSettling = false; // a new preview plays from its beginning until it has been sent there
 
 function preview(element) {
     if (!element) {
         shown = coming = null; // a still has taken its place
         return;
     }
-    const moved = now.shown !== moment;
-    moment = now.shown;
+    if (now.shown !== moment) {
+        wanted = moment = now.shown;
+        shown && hold();
+    }
     if ((coming || shown)?.getAttribute("src") === inSite(now.preview)) {
-        moved && !coming && hold();
         return;
     }
     coming?.remove();
@@ -125,7 +128,7 @@ function post(frame, message) {
 
 // hold pauses the figure at the moment that the author looks at.
 function hold() {
-    post(shown, {type: "seek", to: moment});
+    post(shown, {type: "seek", to: wanted});
 }
 
 addEventListener("message", ({source, data}) => {
@@ -133,10 +136,15 @@ addEventListener("message", ({source, data}) => {
         shown?.remove();
         [shown, coming] = [coming, null];
         shown.className = "ready";
+        isSettling = true;
         hold();
     }
     if (shown && source === shown.contentWindow && data.type === "time") {
-        here = data.t;
+        isSettling &&= data.playing;
+        if (!isSettling && data.t !== here) {
+            here = data.t;
+            wanted = `${here}ns`;
+        }
     }
 });
 
@@ -257,6 +265,9 @@ function act(event) {
             : "here" in element.dataset
               ? String(here)
               : element.value;
+    if (element.dataset.do.startsWith("show ")) {
+        moment = ""; // the author may have left that caption since it was last shown
+    }
     edit(element.dataset.do, value);
 }
 

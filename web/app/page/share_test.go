@@ -242,4 +242,5 @@ func TestTheRecordingWaitsForItsTitle(t *testing.T) {
 		p.Share.SaveRecording()
 	})
 	pagetest.Contains(t, "the file", out.Saved, "Just typed")
+	pagetest.Expect(t, "its name", out.SavedName, "just-typed.txt")
 }

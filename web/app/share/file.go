@@ -1,8 +1,11 @@
 package share
 
 import (
+	"cmp"
+
 	"parley/live/frame"
 	"parley/web/app/player"
+	"parley/web/render/export/snippet"
 	"parley/web/render/model/view"
 	"parley/web/texts"
 )
@@ -66,7 +69,10 @@ func (s *Share) encodeRun(side *player.Side) [][]byte {
 	return append(frames, frame.Append(nil, noRequest, side.Run.CheckedResponses()))
 }
 
-// SaveRecording offers the recording as a file.
+// SaveRecording offers the recording as a file, which is named after its title.
 func (s *Share) SaveRecording() {
-	s.whenRenewed(func() { s.Platform.SaveFile("parley.txt", "text/plain", s.Link.Text) })
+	s.whenRenewed(func() {
+		name := cmp.Or(snippet.FileName(texts.Say(s.Title)), "parley")
+		s.Platform.SaveFile(name+".txt", "text/plain", s.Link.Text)
+	})
 }

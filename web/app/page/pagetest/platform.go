@@ -16,6 +16,7 @@ import (
 type Platform struct {
 	EngineFiles
 	Address, Saved string
+	SavedName      string
 	Copied         []string
 	Short          func(url, why string)
 	Script         string                      // of the room that was asked for
@@ -117,7 +118,7 @@ func (o *Platform) SetKeepAwake(on bool) { o.Awake = on }
 func (o *Platform) Site() string                             { return "https://parley.example" }
 func (o *Platform) Server() string                           { return o.Site() }
 func (o *Platform) ShowAddress(address string, _ bool)       { o.Address = address }
-func (o *Platform) SaveFile(_, _, text string)               { o.Saved = text }
+func (o *Platform) SaveFile(name, _, text string)            { o.SavedName, o.Saved = name, text }
 func (o *Platform) AskShortLinks(done func(bool))            { done(o.NoShortLinks) }
 func (o *Platform) Shorten(_ string, done func(_, _ string)) { o.Short = done }
 func (o *Platform) Copy(text string, done func(ok bool)) {

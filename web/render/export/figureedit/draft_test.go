@@ -15,6 +15,7 @@ import (
 	"parley/server/picture/poster"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter"
+	"parley/web/texts"
 )
 
 // newDraft returns the figure of a run in which N1 leads from 21 ms on, commits x=1 at 80 ms and crashes at 100 ms.
@@ -134,7 +135,7 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 		{"part logs", "yes", `data-do="part logs" checked`},
 		{"theme", "dark", `value="dark" selected`},
 		{"title", "Raft 09: a|z", "#raft-09-a-z"},
-		{"copy-failed", "", `role="alert"`},
+		{"copy-failed", "", `role="alert">` + texts.Get("share.not-copied")},
 	} {
 		before := strings.Contains(d.Form(), c.sign)
 		d.HandleCommand(c.what, c.value)
@@ -292,6 +293,21 @@ func TestTheLookSurvivesEditingTheScript(t *testing.T) {
 		d.Resume(previous)
 		if got := d.look.Theme + " " + d.look.Until; got != c.want {
 			t.Errorf("after %s, the theme and the end are %q, want %q", c.command, got, c.want)
+		}
+	}
+}
+
+func TestTheExportCommandHasTheWholeFigure(t *testing.T) {
+	d := newDraft(t)
+	for _, edit := range [][2]string{{"title", "Mine"}, {"part flow", "yes"}, {"t", "30ms"}, {"until", "90ms"}, {"mode", "play"}, {"detail", "rounds"}} {
+		d.HandleCommand(edit[0], edit[1])
+	}
+	d.HandleCommand("short "+d.LinkCode(), "abcdefghijk") // a short link would need the server
+
+	want := `parley export -format html &#34;/embed?view=flow&amp;t=30ms&amp;until=90ms&amp;mode=play&amp;detail=rounds#` + d.LinkCode() + `&#34; -dir figures<`
+	for _, d.IsStatic = range []bool{false, true} {
+		if !strings.Contains(d.Form(), want) {
+			t.Errorf("the form lacks the command, or it is wrong: %s", d.ExportCommand())
 		}
 	}
 }

@@ -98,16 +98,11 @@ func (d *Draft) header(titleKey, mainButton string) string {
 	if len(d.undoStack) == 0 {
 		disabled = " disabled"
 	}
-	html := fillHTML(`<header><h2 id="draft-heading">{title}</h2><button type="button" data-do="undo"`, "title", texts.Get(titleKey)) +
+	return fillHTML(`<header><h2 id="draft-heading">{title}</h2><p class="wrong" role="alert">{problem}</p>`+
+		`<button type="button" data-do="undo"`, "title", texts.Get(titleKey), "problem", d.problem) +
 		disabled + fillHTML(`>{notice.undo}</button>`) + mainButton +
 		fillHTML(`<button type="button" class="plain icon i-close" data-page="close" aria-label="{pop.close}" title="{pop.close}">`+
 			`</button></header>`)
-	if d.problem != "" {
-		html += fillHTML(`<p class="wrong" role="alert">{problem}</p>`, "problem", d.problem)
-	} else {
-		html += `<p class="wrong"></p>` // draft.js finds the preview by its position
-	}
-	return html
 }
 
 // partsSection returns a check box for each part of a figure.
@@ -147,6 +142,8 @@ func (d *Draft) liveFigure() string {
 	size := "width:640px;padding-top:" + snippet.HeightCSS(narrow, wide, "100%") // a column of text
 	if d.phonePreview {
 		size = "width:320px;height:" + narrow + "px"
+	} else if d.look.View == string(scenario.StageFlow) { // on a low screen, the buttons below it must stay in sight
+		size = "width:640px;height:clamp(420px,100dvh - 150px," + wide + "px)"
 	}
 	return fillHTML(`<div id="draft-preview" style="{size}"></div>
 <div class="here"><button type="button" data-do="from" data-here>{draft.from-here}</button>
@@ -262,15 +259,20 @@ func (d *Draft) snippetSection(titleKey string) string {
 	return html + `</section>`
 }
 
-// pageSection returns the button that saves the figure as a single page, and the HTML that embeds the saved page.
+// pageSection returns the ways to publish without a Parley site: the command that exports the figure, the button that
+// saves it as a single page, and the HTML that embeds that page.
 func (d *Draft) pageSection(titleKey string) string {
 	html := fillHTML(`<section><h3>{title}</h3>`, "title", texts.Get(titleKey))
+	html += fillHTML(`<p class="aside">{draft.command.says} <a class="question" href="docs/embed" target="_blank">{share.guide}</a></p>
+<textarea id="draft-command" readonly rows="3" spellcheck="false" aria-label="{draft.command}">{command}</textarea>
+<button type="button" data-page="copy draft-command">{copy}</button>`,
+		"command", d.ExportCommand(), "copy", d.copyLabel("draft-command", "draft.command.copy"))
 	if d.IsStatic {
-		return html + fillHTML(`<p class="aside">{draft.whole.static}</p></section>`)
+		return html + `</section>`
 	}
 
 	isSaved := d.savedHTML != "" && d.savedAddress == d.OfflineAddress()
-	html += fillHTML(`<p class="aside">{draft.whole.says}</p>
+	html += fillHTML(`<p class="aside links">{draft.whole.says}</p>
 <button type="button" class="{class}" data-page="save">{draft.whole.save}</button>`, "class", buttonClass(d.prefersPage() && !isSaved))
 	if isSaved {
 		html += fillHTML(`<p class="aside">{draft.whole.saved}</p>

@@ -123,6 +123,21 @@ func (d *Draft) PreviewAddress() string {
 	return "/embed" + d.query("") + "#" + d.LinkCode()
 }
 
+// ExportCommand returns the command that writes the figure as static files. Its link holds the run and the whole look, and
+// needs no server. Double quotes work in the shells of Unix and of Windows.
+func (d *Draft) ExportCommand() string {
+	attributes := d.look.Attributes()
+	if d.detail != "" {
+		attributes = append(attributes, snippet.Attribute{Name: "detail", Value: d.detail})
+	}
+
+	link := "/embed" + queryOf("", attributes) + "#" + d.LinkCode()
+	if d.isScenario() {
+		link = "/embed" + queryOf("s="+d.scenarioName, attributes)
+	}
+	return `parley export -format html "` + link + `" -dir figures`
+}
+
 // displayTitle returns the title in the author's language, or a default if the figure has none.
 func (d *Draft) displayTitle() string {
 	switch p := d.run.Protocol; {
