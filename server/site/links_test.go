@@ -100,6 +100,19 @@ func TestNoBrokenLinks(t *testing.T) {
 	})
 }
 
+// Dark Reader would recolor a page, but not its canvases. Every page has a dark theme of its own.
+func TestDarkReaderLeavesEveryPageAlone(t *testing.T) {
+	built, err := New(os.DirFS("dist"))
+	if err != nil {
+		tier.Basic.Missing(t, err)
+	}
+	for _, name := range built.Names() {
+		if path.Ext(name) == ".html" && !bytes.Contains(built.File(name), []byte(`<meta name="darkreader-lock">`)) {
+			t.Errorf("%s lacks the lock", name)
+		}
+	}
+}
+
 // TestIndexByTopic keeps the library small, and each of its titles unique.
 func TestIndexByTopic(t *testing.T) {
 	built, err := New(os.DirFS("dist"))

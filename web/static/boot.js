@@ -127,5 +127,4 @@ if (figure?.alone) {
 
 parsed.then(() => {
     document.getElementById("boot-again").addEventListener("click", () => location.reload());
-    showFailure();
 });

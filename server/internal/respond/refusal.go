@@ -89,6 +89,7 @@ func plainPage(w http.ResponseWriter, r *http.Request, title, description, marku
 <html lang="` + languageCode + `">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
+<meta name="darkreader-lock">
 <meta name="color-scheme" content="light dark">
 <link rel="icon" href="data:,">
 <title>` + html.EscapeString(title) + ` – Parley</title>

@@ -33,12 +33,18 @@ func manualIn(t *testing.T, code string, repository fs.FS) *builder {
 }
 
 func TestManualIsComplete(t *testing.T) {
+	codeBlock := regexp.MustCompile(`(?s)<pre.*?</pre>`)
+	strayTableRow := regexp.MustCompile(`(?m)(^|<p>)\|.*\|`)
 	for code, index := range map[string]string{"en": "docs/index.html", "zh": "docs/zh.html"} {
 		b := manualIn(t, code, os.DirFS("../../.."))
 		for name, content := range b.files {
 			address, isPage := strings.CutSuffix(name, ".html")
 			if isPage && name != index && !strings.Contains(string(b.files[index]), `href="/`+address) {
 				t.Errorf("%s does not link to %s", index, name)
+			}
+			prose := codeBlock.ReplaceAll(content, nil)
+			if row := strayTableRow.Find(prose); isPage && row != nil {
+				t.Errorf("%s has a row outside its table: %s", name, row)
 			}
 			if strings.Contains(string(content), "raw HTML omitted") {
 				t.Errorf("%s has HTML outside backticks, which is not rendered", name)

@@ -1,6 +1,6 @@
 // The progress bar, and the sentence that takes its place when something fails. The bar counts unpacked bytes, because
 // the network does not tell the others.
-import {sentences} from "./texts.js";
+import {parsed, sentences} from "./texts.js";
 
 const root = document.documentElement;
 let loaded = 0; // bytes of the program
@@ -28,9 +28,12 @@ export function showProgress() {
 export function fail(kind, detail) {
     console.error("parley:", kind, detail);
     failure = kind;
-    root.dataset.failed = kind;
-    delete root.dataset.ready;
-    showFailure();
+    // The sentence needs its element, and embedded.js observes the attribute only once the page is there.
+    parsed.then(() => {
+        root.dataset.failed = kind;
+        delete root.dataset.ready;
+        showFailure();
+    });
 }
 
 // showFailure shows the failure, if there is one, in the texts that are loaded by now.
