@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -124,4 +125,138 @@ func TestExtendedFigureInRevealJS(t *testing.T) {
 	}
 	p.Press(kb.ArrowLeft) // the figure passes on no arrow keys, so the deck must have the focus
 	p.Wait(`Reveal.getIndices().h === 1`)
+}
+
+// codeInManual returns the lines of code in a section of docs/embed.md, for a site that a staticHost serves.
+func codeInManual(t *testing.T, heading string) (lines []string) {
+	t.Helper()
+	manual, err := os.ReadFile("docs/embed.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(manual), "\n### "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n#")
+	for line := range strings.Lines(section) {
+		if strings.HasPrefix(line, "    ") {
+			lines = append(lines, strings.ReplaceAll(strings.TrimSpace(line), "/blog/", "/a/b/"))
+		}
+	}
+	return lines
+}
+
+// TestExtendedPostInVitePress takes a Raft figure from the editor and a Paxos figure from a script, and follows the manual.
+func TestExtendedPostInVitePress(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	local := Serve(t)
+	author := openEditor(t, local)
+	author.Click("#draft-part-feed")
+	author.pick("#draft-speed", "2")
+	author.Wait(`document.querySelector("#draft-command").value.includes("speed=2")`)
+	raft := strings.Fields(author.value("#draft-command"))[4]
+	author.Leave()
+	local.Kill()
+
+	code := codeInManual(t, "VitePress")
+	if len(code) != 5 {
+		t.Fatalf("want two lines of configuration and three commands: %q", code)
+	}
+	export, build, check := code[2], code[3], code[4]
+
+	checkout, err := os.Getwd()
+	must(err)
+	dir := t.TempDir()
+	shell := func(command string) string {
+		t.Helper()
+		var stderr strings.Builder
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", `parley() { "$0" "$@"; }; `+command, binary(t))
+		cmd.Dir, cmd.Stderr = dir, &stderr
+		out, err := cmd.Output()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s%s", command, err, out, &stderr)
+		}
+		return string(out)
+	}
+
+	paxos := `-view flow "` + filepath.Join(checkout, "web/app/figure/testdata/lost-accept.txt") + `"`
+	post := "# Post\n\n" + shell(strings.Replace(export, "LINK", raft, 1)) + "\n" + shell(strings.Replace(export, "LINK", paxos, 1))
+	const icon = `transformHead: () => [["link", {rel: "icon", href: "data:,"}]],`
+	must(os.CopyFS(dir, fstest.MapFS{
+		".vitepress/config.mjs": {Data: []byte(`export default {base: "/a/b/",` + icon + code[0] + code[1] + `}`)},
+		"index.md":              {Data: []byte("[The post](posts/consensus)\n")},
+		"posts/consensus.md":    {Data: []byte(post)},
+	}))
+	must(os.Symlink(filepath.Join(checkout, nodeModules), filepath.Join(dir, "node_modules")))
+	shell(build)
+	shell(check)
+
+	blog := newStaticHost(t)
+	must(os.Rename(filepath.Join(dir, ".vitepress", "dist"), blog.dir))
+	reader := New(t, blog.Server)
+	reader.before(hearFigures)
+	reader.Size(390, 664)
+	reader.Go("/")
+	reader.Click(`a[href*="consensus"]`)
+	reader.Wait(`[...document.querySelectorAll("parley-play img")].filter((i) => i.naturalWidth === 320).length === 2`)
+
+	for _, id := range []string{"figure-mine", "figure-one-accept-is-lost"} {
+		reader.Wait(`document.getElementById("` + id + `").shadowRoot !== null`)
+		reader.Click("#" + id)
+		reader.Wait(heard(id, "ready") + `.length > 0`)
+		for range Eval[int](reader, heard(id, "ready")+`[0].markers`) - 1 {
+			reader.Wait(heard(id, "time") + `.at(-1)?.playing === false`)
+			stop := Eval[string](reader, `String(`+heard(id, "time")+`.at(-1).t)`)
+			if Eval[bool](reader, heard(id, "marker")+`.at(-1)?.marker === `+heard(id, "ready")+`[0].markers`) {
+				break
+			}
+			reader.send(id, `{type: "play"}`)
+			reader.Wait(heard(id, "time") + `.at(-1).t > ` + stop)
+		}
+		reader.Wait(heard(id, "marker") + `.at(-1).marker === ` + heard(id, "ready") + `[0].markers`)
+	}
+	reader.Wait(heard("figure-mine", "ready") + `[0].view.includes("feed")`)
+}
+
+func TestExtendedEditorKeepsASeekAndShowsItsError(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := openEditor(t, Serve(t))
+	p.Size(1366, 650)
+	const previews = `document.querySelectorAll("#draft-preview iframe")`
+	p.Wait(previews + `.length === 1`)
+
+	for _, moment := range []string{"900", "700"} {
+		// The author seeks in the old preview as soon as the new one begins to load.
+		Eval[bool](p, `(window.old = `+previews+`[0], new MutationObserver((_, observer) => {
+			observer.disconnect();
+			old.contentWindow.postMessage({parley: 1, type: "seek", to: "`+moment+`ms"}, "*");
+		}).observe(old.parentNode, {childList: true}), true)`)
+		p.Click("#draft-part-feed")
+		p.Wait(`!old.isConnected && ` + previews + `[0].contentDocument.querySelector(".now").textContent.startsWith("` + moment + `")`)
+	}
+
+	p.Click(`[data-do="from"]`)
+	p.Click(`[data-do="to"]`)
+	p.WaitText(".draft .wrong", "The end must come after")
+	p.Wait(`[...document.querySelectorAll(".draft :is(header, .widths) button")].every((button) => {
+		const {x, y, width} = button.getBoundingClientRect();
+		return document.elementFromPoint(x + width / 2, y + 2) === button;
+	})`)
+}
+
+func TestExtendedFigureWithoutWebAssembly(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.before(`delete globalThis.WebAssembly;` + hearFigures)
+	p.Expect("WebAssembly")
+	p.visit(elsewhere(t, p.Server, `<parley-play id="a" src="PARLEY/s/raft-leader-crash" load="now"></parley-play><script src="PARLEY/embed.js"></script>`))
+	p.Wait(heard("a", "error") + `[0]?.text.includes("security setting") && a.cover.hidden`)
 }

@@ -27,7 +27,7 @@ func exportFigures(t *testing.T) string {
 	}
 	snippet := export("-dir", filepath.Join(dir, "figures"), "#s=raft-leader-crash", "/s/synod-duelling?view=logs,ring")
 	article := `<!doctype html><meta charset="utf-8"><a id="go" href="#crash" data-parley-goto="crash#m3">N3 crashes</a>` +
-		strings.Replace(snippet, "<parley-play", `<parley-play id="crash"`, 1) + `<script>` + hearFigures + `</script>`
+		strings.Replace(snippet, `id="figure-raft-leader-crash"`, `id="crash"`, 1) + `<script>` + hearFigures + `</script>`
 	one := export("/embed?s=raft-leader-crash&t=m3")
 	for _, m := range regexp.MustCompile(`/assets/(\w+)\.\w+\.wasm`).FindAllStringSubmatch(one, -1) {
 		if m[1] != "app" && strings.Contains(one, `"`+m[0]+`":`) {
