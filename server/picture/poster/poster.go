@@ -79,8 +79,11 @@ func Draw(ctx context.Context, script *scenario.Script, options Options, budget 
 func runToStill(ctx context.Context, script *scenario.Script, options Options, budget Budget) (*Run, view.Scene, error) {
 	excerpt := scene.Excerpt{T: options.Moment, Until: options.Until, RunEnd: cmp.Or(options.RunEnd, script.End()), Detail: options.Detail}
 	hasFlow := scene.HasFlow(options.View)
-	if hasFlow && options.Width > 0 && options.Detail == "" && options.Until == "" {
-		excerpt.T = "" // the figure only begins there, and its poster shows what it leads to
+
+	// Moment alone would end the excerpt, but a figure only begins there. Older snippets keep the moment of their poster.
+	isPoster := options.Width > 0 && !options.HasLowFlow
+	if start, err := playback.ParseNamedMoment(options.Moment, script.Markers); isPoster && err == nil && start.Event < 0 {
+		excerpt.Until = cmp.Or(excerpt.Until, scenario.FormatSpan(max(excerpt.RunEnd, start.T)))
 	}
 	if hasFlow {
 		options.Moment = excerpt.LastMoment()

@@ -133,6 +133,10 @@ func TestWaitingRequestsStayOnTheRingUnlessTheyCrowdIt(t *testing.T) {
 		f := pagetest.FrameOf(t, linkOf(t, "waiting-messages"), snippet.Look{Mode: mode})
 		pagetest.Contains(t, mode, drawAt(f, moment, 640).text(), "|prepare")
 	}
+
+	const second = "at 40ms deliver next prepare n1 > n3\n"
+	f := pagetest.FrameOf(t, linkOf(t, "waiting-messages", second, second+"at 40ms drop next prepare n1 > n5\n"), snippet.Look{})
+	pagetest.Contains(t, "the last of its broadcast", drawAt(f, "m1", 640).text(), "|prepare")
 }
 
 func TestOneBroadcastHasOneLabel(t *testing.T) {

@@ -99,20 +99,32 @@ func (d *Drawing) flights() []flight {
 }
 
 // withoutCrowd leaves out the requests that have come to wait for manual delivery, if so many are held that they would
-// fill the ring. A few stay, because a caption may be about one of them. So do replies, which show what a delivery did.
+// fill the ring. A few stay, as does the last of a broadcast, because a caption may be about a delayed request. Replies
+// stay too: they show what a delivery did.
 func (d *Drawing) withoutCrowd(all []flight) []flight {
 	const requestsMax = 4
 	isHeldRequest := func(m flight) bool { return m.Held && m.Flags&consensus.FlagReply == 0 }
+
+	type broadcast struct {
+		from   consensus.NodeID
+		sentAt consensus.Time
+	}
 	count := 0
+	countByBroadcast := map[broadcast]int{}
 	for _, m := range all {
 		if isHeldRequest(m) {
 			count++
+			countByBroadcast[broadcast{m.From, m.SentAt}]++
 		}
 	}
 	if count <= requestsMax {
 		return all
 	}
-	return slices.DeleteFunc(all, func(m flight) bool { return isHeldRequest(m) && d.Now >= m.SentAt+trace.MoveTime })
+
+	return slices.DeleteFunc(all, func(m flight) bool {
+		isStraggler := countByBroadcast[broadcast{m.From, m.SentAt}] == 1 && len(countByBroadcast) <= requestsMax
+		return isHeldRequest(m) && !isStraggler && d.Now >= m.SentAt+trace.MoveTime
+	})
 }
 
 // dropOverlappingPills turns a pill into a mark if it covers an earlier one right now. A fast pill can cross a slow one

@@ -107,6 +107,10 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 func DrawSlide(s view.Scene, f Figure, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
 	const wide = true
 	s = f.Frame(s)
+	if HasFlow(f.View) && s.IsBesideStory && s.FlowDetail == "" { // a still would fold what its caption describes
+		s.IsStill = false
+	}
+
 	f.HasLowFlow = true
 	scale = min(w/FigureWide, h/float64(f.Height(FigureWide)-wideScrubberHeight))
 	w, h = w/scale, h/scale
