@@ -300,6 +300,8 @@ func startWebKit(t *testing.T) driver {
 	_ = free.Close()
 	env := []string{
 		"DISPLAY=:" + strings.TrimSpace(screen), "WEBKIT_DISABLE_COMPOSITING_MODE=1", "HOME=" + t.TempDir(),
+		// WebKit 2.54 would emulate a GPU. On a busy machine, painting then leaves the download no time.
+		"WEBKIT_DISABLE_DMABUF_RENDERER=1", "WEBKIT_SKIA_ENABLE_CPU_RENDERING=1",
 		"LC_ALL=C",                           // WebKit reports this as en-US, but C.UTF-8 as a language named C
 		"DBUS_SESSION_BUS_ADDRESS=disabled:", // the desktop's portals would supply a theme, and mount a folder in HOME
 	}
