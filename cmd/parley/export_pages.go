@@ -43,6 +43,8 @@ func (o *exportOptions) checkSnippetFlags() error {
 		return fmt.Errorf("-snippet must be one of %s, not %q", strings.Join(snippet.ElementForms, ", "), o.snippetForm)
 	case strings.ContainsAny(o.publicPath, `:?#\"`) || strings.HasPrefix(o.publicPath, "//"):
 		return fmt.Errorf("-path must be only the path of an address, such as /blog/figures, not %q", o.publicPath)
+	case o.publicPath != "" && !strings.ContainsAny(o.publicPath[:1], "/."):
+		return fmt.Errorf("-path must begin at the site's root or at the article: write /%[1]s or ./%[1]s", o.publicPath)
 	}
 	return nil
 }
@@ -198,6 +200,9 @@ func (o *exportOptions) snippetOf(figure *offline.Figure, name string) string {
 		PhonePicture: strings.ReplaceAll(stem, " ", "%20") + phonePosterSuffix, // in srcset, a space ends the address
 		ID:           "figure-" + name,                                         // a heading with the same title gets the bare name
 		Attributes:   []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
+	}
+	if figure.Theme != "" { // otherwise the figure would follow the site's theme switcher
+		embedding.Attributes = append(embedding.Attributes, snippet.Attribute{Name: "theme", Value: figure.Theme})
 	}
 	return embedding.Snippet(cmp.Or(o.snippetForm, "html"))
 }

@@ -65,6 +65,7 @@ func TestPages(t *testing.T) {
 		{[]string{"#s=raft-minority", "#s=raft-figure-8"}, "expected one LINK or FILE"},
 		{[]string{"-width", "300", "#s=raft-minority"}, "fills its window"},
 		{[]string{"-view", "telepathy", "#s=raft-minority"}, "The view must be one or more of"},
+		{[]string{"-dir", dir, "-path", "blog/figures", "#s=raft-minority"}, "write /blog/figures or ./blog/figures"},
 		{[]string{"-path", "/blog", "#s=raft-minority"}, "require -format html and -dir"},
 		{[]string{"-dir", dir, "-snippet", "iframe", "#s=raft-minority"}, "one of html, mdx, vue"},
 		{[]string{"-dir", dir, "-path", "https://blog.example/figures", "#s=raft-minority"}, "such as /blog/figures"},
@@ -200,5 +201,18 @@ func TestAnEditedRecordingCanBeRecordedAgain(t *testing.T) {
 	recording := parley(link, "link", "-").stdout
 	if r := parley(recording, "export", "-"); r.status != statusOK || !strings.Contains(recording, "set x 2\n") || !strings.Contains(recording, "end 1.2358s") {
 		t.Errorf("after following that advice: %s\n%s", r.stderr, recording)
+	}
+}
+
+func TestASnippetKeepsItsThemeAndItsTitle(t *testing.T) {
+	script := filepath.Join(t.TempDir(), "run.script")
+	if err := os.WriteFile(script, []byte("title `x` [1](2)\nfor 1s\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	made := parley("", "export", "-format", "html", "-dir", t.TempDir(), "-theme", "dark", script)
+	for _, want := range []string{` theme="dark"`, `alt="&#96;x&#96; &#91;1](2)"`} {
+		if !strings.Contains(made.stdout, want) {
+			t.Errorf("the snippet lacks %s: %+v", want, made)
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/server/internal/client"
 	"parley/server/internal/respond"
@@ -101,7 +102,9 @@ func Figure(
 	if err != nil {
 		return figure, err
 	}
-	figure.Page = run.fillEmbedPage(page, "", look.Query().Encode(), "./#"+run.Link, "data:,")
+	figure.Theme = look.Theme
+	_, stage := scenario.SplitViews(look.View)
+	figure.Page = run.fillEmbedPage(page, "", look.Query().Encode(), "./#"+run.Link+stage.LinkParameter(), "data:,")
 	err = drawFigurePictures(ctx, &figure, &run, look, budget)
 	return figure, err
 }

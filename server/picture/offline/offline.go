@@ -30,6 +30,7 @@ type Figure struct {
 	ReadSiteFile ReadFileFunc
 	Page         []byte // embed.html, with its slots filled
 	Title        string
+	Theme        string // light or dark, or "" if the figure follows the article
 	Placeholder  []byte // the SVG that the page shows while its programs start
 	HomeURL      string // the address of a site with the playground, for the link to it; "" for no link
 

@@ -113,7 +113,7 @@ func (f *Figure) element(form string) string {
 
 	// The styles reserve the space, so that nothing jumps when the figure starts. They also override the page's rules for
 	// links and images: reveal.js positions its links, which would leave the picture no width.
-	image := `<img ` + source("src", f.Picture) + ` alt="` + EscapeHTML(f.Title) + `" width="640" height="` + wide + `"` +
+	image := `<img ` + source("src", f.Picture) + ` alt="` + altEscaper.Replace(EscapeHTML(f.Title)) + `" width="640" height="` + wide + `"` +
 		style("position:absolute;inset:0;width:100%;height:100%;margin:0") + ` />`
 	if f.PhonePicture != "" {
 		image = `<picture><source media="(max-width:599px)" ` + source(srcset, f.PhonePicture) + ` />` + image + `</picture>`
@@ -159,6 +159,8 @@ func EscapeHTML(s string) string { return htmlEscaper.Replace(s) }
 
 var (
 	htmlEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&#34;")
+	// MkDocs reads code spans, links and escapes even inside an attribute.
+	altEscaper = strings.NewReplacer("`", "&#96;", "[", "&#91;", `\`, "&#92;")
 	// markdownEscaper replaces the characters that would be markup in Markdown.
 	markdownEscaper = strings.NewReplacer("[", "(", "]", ")", "<", "‹", ">", "›", "`", "'", `\`, "/", "!", ".")
 )
