@@ -204,3 +204,30 @@ func TestLinesGiveNoUnrelatedReason(t *testing.T) {
 		}
 	}
 }
+
+func TestASummaryGivesOnlyAReasonThatHoldsForAll(t *testing.T) {
+	// Three of the five are a split vote in the majority.
+	expectLines(t, `nodes 5
+seed 16
+for 1800ms
+at 700ms partition n2 n3
+at 750ms crash n2
+`, "5 more elections fail [")
+	expectLines(t, "nodes 5\nfor 3s\nat 1ms timeout n1\nat 100ms partition n1 n4 n5 | n2 | n3\n", "more elections fail: N2 and N3 can’t reach a quorum")
+}
+
+func TestAnAdoptedValueWasNotChosenEarlier(t *testing.T) {
+	expectLines(t, `engine synod
+nodes 3
+clients 2
+latency 10ms jitter 0s patience 10s
+option retry 2s
+for 200ms
+at 1ms request c1 via n1: propose 1 red
+at 25ms drop next accept n1 > n2
+at 25ms drop next accept n1 > n3
+at 60ms crash n2
+at 70ms request c2 via n3: propose 1 blue
+at 150ms request c2 via n3: propose 1 green
+`, "propose blue: C2 gets “chosen: red” [", "propose green: C2 gets “chosen: red”. It was chosen earlier")
+}

@@ -142,6 +142,7 @@ func (d *reader) endRequest(e *trace.Event) {
 	if !hasOwnLine || isAnswered && r.owner != e.Peer {
 		r = d.beginRead(e.Node, e.Seq(), e.Peer)
 	}
+	hasAdopted := d.hasChosenOtherValue(e.Node, e.Seq()) // respond forgets the request's work
 	d.respond(r, e)
 	r.isSolid, r.isOpen = isAnswered, false
 	// One mark would suggest that the node has decided alone. Where slots are prepared, a rival's value may be the answer.
@@ -149,7 +150,16 @@ func (d *reader) endRequest(e *trace.Event) {
 	wasDecided := carrier != nil && carrier.isSolid
 	mayGetRivalValue := isWrite && d.grammar.PreparesEachSlot
 	if isAnswered && (wasDecided || mayGetRivalValue) {
-		r.isFromRecord = true
+		r.isFromRecord = wasDecided || !hasAdopted
 		r.nodes = consensus.NodeSet{}
 	}
+}
+
+// hasChosenOtherValue reports whether a ballot that began for a request has adopted another value, and got it chosen.
+func (d *reader) hasChosenOtherValue(client consensus.NodeID, seq uint32) bool {
+	isForRequest := func(r *round) bool { return r != nil && r.cell.Client == client && r.cell.Seq == seq }
+	w := d.work[readKey(client, seq)]
+	return w != nil && slices.ContainsFunc(d.rounds[w.first.number:], func(r *round) bool {
+		return r.isSolid && isForRequest(r.phase1) && !isForRequest(r)
+	})
 }

@@ -66,7 +66,7 @@ func (s *Story) describe(g *group) description {
 	case r.kind == Office || r.kind == Request:
 		return s.describeOutline(g)
 	case g.isSummary && s.patternOf(r) == failure && g.attempts > 1:
-		return description{head: lang.Count("round.more-failures", g.attempts), detail: s.whyNot(r)}
+		return description{head: lang.Count("round.more-failures", g.attempts), detail: s.commonReason(g)}
 	case g.isSummary && g.attempts > 1:
 		return description{
 			head: lang.Count("round.more-requests", g.attempts), result: lang.Get("round.last", "value", s.value(r)), detail: s.response(r),
@@ -100,6 +100,17 @@ func (s *Story) describe(g *group) description {
 		p.client = cmp.Or(p.client, lang.Get("round.waits", "client", s.run.Name(r.cell.Client)))
 	}
 	return p
+}
+
+// commonReason explains the failures of a summary, or returns "" if no one reason holds for all.
+func (s *Story) commonReason(g *group) string {
+	switch {
+	case g.hasMixedReasons:
+		return ""
+	case g.last.isCutOff:
+		return s.run.Lang.Get("round.cut-off", "node", s.run.Names(g.cutOff))
+	}
+	return s.whyNot(g.last)
 }
 
 // values names the entries of a group.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 )
@@ -33,6 +34,10 @@ type group struct {
 	givenUp     int  // requests that were given up; they are not attempts
 	streak      int  // how many lines in a row have its pattern
 	isSummary   bool // its rounds have only their pattern in common, and not their marks
+
+	// Why the attempts of a summary have failed.
+	cutOff          consensus.NodeSet // the owners that could not reach a quorum
+	hasMixedReasons bool
 }
 
 // Update tells the story of the first eventCount events. Each event is read only once, so going back, or forward again,
@@ -224,6 +229,9 @@ func (s *Story) groupAfter(g group, r *round) group {
 
 	next.lastEvent = max(next.lastEvent, r.last)
 	next.size++
+	if r.isAttempt() && s.patternOf(r) == failure {
+		s.addReason(&next, r)
+	}
 	if r.isAttempt() || next.last == nil {
 		next.last = r
 	}
@@ -234,6 +242,17 @@ func (s *Story) groupAfter(g group, r *round) group {
 		next.givenUp++
 	}
 	return next
+}
+
+// addReason records why an attempt that is about to join a group has failed.
+func (s *Story) addReason(g *group, r *round) {
+	if r.isCutOff {
+		g.cutOff.Add(r.owner)
+	}
+	if g.attempts > 0 && !g.hasMixedReasons {
+		areCutOff := r.isCutOff && g.last.isCutOff
+		g.hasMixedReasons = !areCutOff && s.whyNot(r) != s.whyNot(g.last)
+	}
 }
 
 func (s *Story) hasBandBetween(a, b *round) bool {
