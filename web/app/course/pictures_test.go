@@ -303,7 +303,7 @@ func checkStage(p *pagetest.Visitor, name string) {
 }
 
 // checkLabels checks the labels of a scene in both languages. Only a lesson step has a caption.
-func checkLabels(t *testing.T, name, caption, screen string, stage []stagePart, s view.Scene) {
+func checkLabels(t testing.TB, name, caption, screen string, stage []stagePart, s view.Scene) {
 	t.Helper()
 	s.Dark = *picturesDark
 	defer s.Run.SetLanguage(s.Run.Lang)
@@ -325,7 +325,7 @@ func checkLabels(t *testing.T, name, caption, screen string, stage []stagePart, 
 }
 
 // writeStage writes the surfaces of a scene as one picture, above a caption.
-func writeStage(t *testing.T, file, caption string, stage []stagePart, s view.Scene) {
+func writeStage(t testing.TB, file, caption string, stage []stagePart, s view.Scene) {
 	var body strings.Builder
 	var w, h float64
 	picture := display.Document{Scheme: display.Light}

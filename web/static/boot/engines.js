@@ -15,15 +15,27 @@ function newEngine(role) {
     const isShown = role === "engine";
     let worker = null;
     let listener = null;
-    let waiting = []; // frames, and failures as [kind, detail], until the page's program listens
+    let waiting = []; // frames, and failures as [kind, detail], that the page's program has not taken yet
+
+    // All waiting frames are handled in one task. A browser draws between tasks, so with a task for each frame, a slow
+    // device would fall ever further behind a room. A message to ourselves queues up behind the frames that are waiting.
+    const turn = new MessageChannel();
+    turn.port1.onmessage = deliverWaiting;
 
     function deliver(item) {
-        if (!listener) {
-            waiting.push(item);
-        } else if (Array.isArray(item)) {
-            listener.failed(item[0], item[1]);
-        } else {
-            listener.frame(item);
+        if (waiting.push(item) === 1) {
+            turn.port2.postMessage(0);
+        }
+    }
+
+    function deliverWaiting() {
+        while (listener && waiting.length > 0) {
+            const item = waiting.shift();
+            if (Array.isArray(item)) {
+                listener.failed(item[0], item[1]);
+            } else {
+                listener.frame(item);
+            }
         }
     }
 
@@ -108,7 +120,7 @@ function newEngine(role) {
         listen(to) {
             listener = to;
             programListens = true;
-            waiting.splice(0).forEach(deliver);
+            deliverWaiting();
         },
         send(frame) {
             worker?.postMessage(frame.buffer, [frame.buffer]);

@@ -48,7 +48,7 @@ func (b *Browser) load(p *Visitor, history *History) {
 }
 
 // Visit opens an address in a tab that shares no storage with the others, as another person would.
-func (b *Browser) Visit(t *testing.T, address string) *Visitor {
+func (b *Browser) Visit(t testing.TB, address string) *Visitor {
 	p := NewVisitor(t, Storage{})
 	b.load(p, NewHistory(address))
 	b.Pump()

@@ -10,7 +10,7 @@ import (
 
 // LessonRelay returns a room that runs the lesson "The leader crashes", and has reached a moment. Its questions come at
 // 600 ms (step 3) and at 1.3 s (step 7).
-func LessonRelay(t *testing.T, now consensus.Time) *Relay {
+func LessonRelay(t testing.TB, now consensus.Time) *Relay {
 	t.Helper()
 	all, err := AllLessons()
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // Learn opens the page of a lesson or of practice.
-func Learn(t *testing.T, address string, kept Storage) (*Visitor, *Platform) {
+func Learn(t testing.TB, address string, kept Storage) (*Visitor, *Platform) {
 	t.Helper()
 	p, o := NewVisitor(t, kept), &Platform{}
 	p.SetPlatform(o)

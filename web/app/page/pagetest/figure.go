@@ -15,7 +15,7 @@ type Framed struct {
 }
 
 // frame opens a figure of an address with a look, and plays until it is ready.
-func FrameOf(t *testing.T, address string, look snippet.Look) *Framed {
+func FrameOf(t testing.TB, address string, look snippet.Look) *Framed {
 	t.Helper()
 	f := &Framed{Visitor: NewVisitor(t, Storage{})}
 	f.MetricOf = figure.Enter(f.Workspace, address, look, func(m figure.Message) { f.Told = append(f.Told, m) })

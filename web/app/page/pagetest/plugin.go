@@ -52,7 +52,7 @@ func (p *Visitor) Drop(name string, file []byte) {
 	p.Acted(func() { p.EngineDialog.OpenFile(name, file) })
 }
 
-func Contains(t *testing.T, what, got, want string) {
+func Contains(t testing.TB, what, got, want string) {
 	t.Helper()
 	if !strings.Contains(got, want) {
 		t.Errorf("%s: %q, want %q in it", what, got, want)

@@ -180,7 +180,7 @@ func (r *Relay) Verbs() (v []frame.Verb) {
 }
 
 // Visit opens the address of a room in a tab with a given storage.
-func Visit(t *testing.T, r *Relay, store Storage) (*Visitor, *Platform) {
+func Visit(t testing.TB, r *Relay, store Storage) (*Visitor, *Platform) {
 	t.Helper()
 	if store == nil {
 		store = Storage{}
@@ -197,7 +197,7 @@ func Visit(t *testing.T, r *Relay, store Storage) (*Visitor, *Platform) {
 }
 
 // InRoom is a page in a room that plays, as a viewer.
-func InRoom(t *testing.T, r *Relay) (*Visitor, *Platform) {
+func InRoom(t testing.TB, r *Relay) (*Visitor, *Platform) {
 	t.Helper()
 	r.Room.State = frame.Playing
 	p, out := Visit(t, r, nil)

@@ -27,7 +27,7 @@ const (
 // answers come when the test pumps.
 type Visitor struct {
 	*page.Page
-	T       *testing.T
+	T       testing.TB
 	Engines []*engine // of the two sides, and those that search
 	Stored  Storage
 	Dead    bool // no engine hears anything
@@ -84,10 +84,10 @@ func (s Storage) Load(key string) string  { return s[key] }
 
 // NewVisitor returns a page that was just loaded with a storage. Its workers have not started yet; one of them is for
 // searches.
-func NewVisitor(t *testing.T, kept Storage) *Visitor { return newVisitorWith(t, kept, 1) }
+func NewVisitor(t testing.TB, kept Storage) *Visitor { return newVisitorWith(t, kept, 1) }
 
 // newVisitorWith is NewVisitor with a given number of workers for searches.
-func newVisitorWith(t *testing.T, kept Storage, searching int) *Visitor {
+func newVisitorWith(t testing.TB, kept Storage, searching int) *Visitor {
 	p := &Visitor{T: t, Stored: kept}
 	var ports []player.Port
 	for side := range 2 + searching {
@@ -99,7 +99,7 @@ func newVisitorWith(t *testing.T, kept Storage, searching int) *Visitor {
 }
 
 // Open opens the page. With the storage of an earlier page, this is a reload.
-func Open(t *testing.T, before *Visitor) *Visitor {
+func Open(t testing.TB, before *Visitor) *Visitor {
 	t.Helper()
 	kept := Storage{}
 	if before != nil {
@@ -114,7 +114,7 @@ func Open(t *testing.T, before *Visitor) *Visitor {
 }
 
 // Load loads the page and lets it open its run.
-func Load(t *testing.T, kept Storage) *Visitor {
+func Load(t testing.TB, kept Storage) *Visitor {
 	t.Helper()
 	return NewVisitor(t, kept).Load()
 }
@@ -245,14 +245,14 @@ func (p *Visitor) Command(words ...string) {
 }
 
 // PausedAt loads a page that is paused at a moment of a script.
-func PausedAt(t *testing.T, script string, at consensus.Time) *Visitor {
+func PausedAt(t testing.TB, script string, at consensus.Time) *Visitor {
 	t.Helper()
 	moment := strconv.FormatInt(int64(at), 10)
 	return Load(t, Storage{"run.script": script, "run.cursor": moment, "run.frontier": moment, "run.playing": "no"})
 }
 
 // ComparedAt is pausedAt for a comparison of two scripts.
-func ComparedAt(t *testing.T, first, beside string, at consensus.Time) *Visitor {
+func ComparedAt(t testing.TB, first, beside string, at consensus.Time) *Visitor {
 	t.Helper()
 	kept := PausedAt(t, first, at).Stored
 	kept["run.beside"] = beside
@@ -296,7 +296,7 @@ func (p *Visitor) ActionsOf(side int) string {
 }
 
 // Expect reports an error if a value is not the one that is wanted.
-func Expect[T comparable](t *testing.T, what string, got, want T) {
+func Expect[T comparable](t testing.TB, what string, got, want T) {
 	t.Helper()
 	if got != want {
 		t.Errorf("%s: %+v, want %+v", what, got, want)

@@ -109,7 +109,7 @@ func (p *Visitor) Cure() (n components.Notice) {
 }
 
 // LoadAt loads the page at an address, with a copy of what the browser has kept.
-func LoadAt(t *testing.T, address string, kept Storage) *Visitor {
+func LoadAt(t testing.TB, address string, kept Storage) *Visitor {
 	t.Helper()
 	p := NewVisitor(t, maps.Clone(kept))
 	p.StartWith(address)
@@ -122,7 +122,7 @@ func (p *Visitor) Metrics(side int) metrics.Metrics {
 }
 
 // Recorded returns the recording of a run of one second with three actions.
-func Recorded(t *testing.T) replay.Recording {
+func Recorded(t testing.TB) replay.Recording {
 	t.Helper()
 	s, err := scenario.Parse("engine raft\nnodes 5\nclients 1\nseed 3\ntitle \"Three things\"\nat 300ms crash n1\nat 500ms restart n1\nat 700ms crash n2\n")
 	if err != nil {

@@ -16,6 +16,7 @@ type responseCheck struct {
 	CheckProgress
 	frame.ResponsesChecked
 	violations []linearizability.Anomaly
+	idle       CheckProgress // how far a scan has got without finding an event of a client; zero if there was no such scan
 }
 
 // CheckProgress records how much of the clients' history the worker has been sent.
@@ -30,7 +31,7 @@ const checkEventsMax = 200
 // NextResponseCheck returns the command that sends the new events of clients to the worker, and the progress after that
 // command. ok is false if there are no new events.
 func (run *Run) NextResponseCheck() (command frame.CheckResponses, progress CheckProgress, ok bool) {
-	if run.checksNoResponses() {
+	if run.checksNoResponses() || run.clientsAreStillIdle() {
 		return command, progress, false
 	}
 	command = frame.CheckResponses{Algorithm: run.Protocol.Name, Machine: run.Machine.Name, FromStart: run.responseCheck.scannedEvents == 0}
@@ -51,7 +52,27 @@ func (run *Run) NextResponseCheck() (command frame.CheckResponses, progress Chec
 	if command.FromStart && count > 0 {
 		command.ClientEvents = append(linearizability.InitialHistory(&run.Setup), command.ClientEvents...)
 	}
+	if count == 0 {
+		run.responseCheck.idle = progress
+	}
 	return command, progress, count > 0
+}
+
+// clientsAreStillIdle continues a scan that found no event of a client, and reports whether there is still none. The page
+// asks at each render, so it must not read all heartbeats again.
+func (run *Run) clientsAreStillIdle() bool {
+	idle := &run.responseCheck.idle
+	if idle.scannedEvents == 0 {
+		return false
+	}
+	for ; idle.scannedEvents < run.Len(); idle.scannedEvents++ {
+		i := idle.scannedEvents
+		if e, ok := idle.filter.Next(run.Event(i), uint32(i), run.Protocol, run.Text); ok && e.Node == consensus.None {
+			*idle = CheckProgress{}
+			return false
+		}
+	}
+	return true
 }
 
 // checksNoResponses reports whether the algorithm's own invariants take the place of linearizability.
@@ -80,7 +101,7 @@ func (run *Run) AllResponsesChecked() bool {
 	if run.checksNoResponses() {
 		return true
 	}
-	for i := run.responseCheck.scannedEvents; i < run.Len(); i++ {
+	for i := max(run.responseCheck.scannedEvents, run.responseCheck.idle.scannedEvents); i < run.Len(); i++ {
 		if run.Event(i).Kind == trace.Response {
 			return false
 		}
@@ -98,7 +119,7 @@ func (run *Run) StoreVerdict(verdict frame.ResponsesChecked, progress CheckProgr
 		}
 	}
 	verdict.Anomalies = all
-	run.responseCheck = responseCheck{progress, verdict, linearizability.Verdict(verdict).Violations()}
+	run.responseCheck = responseCheck{CheckProgress: progress, ResponsesChecked: verdict, violations: linearizability.Verdict(verdict).Violations()}
 }
 
 // Anomalies returns the responses before the cursor that are not linearizable.

@@ -184,11 +184,21 @@ func (s *Scrubber) addMarks(run *Run, kind MarkKind, events []uint32) {
 	timeOf := func(i int) consensus.Time { return run.Event(int(events[i])).T }
 	for i := 0; i < len(events) && timeOf(i) <= endTime; {
 		x := min(s.X(timeOf(i)), s.Width-1)
-		next := i + sort.Search(len(events)-i, func(k int) bool {
-			return timeOf(i+k) > endTime || min(s.X(timeOf(i+k)), s.Width-1) > x
-		})
-		s.Marks = append(s.Marks, ScrubberMark{X: x, Kind: kind, Count: next - i, FirstEvent: int(events[i])})
-		i = next
+		isBeyond := func(k int) bool {
+			t := timeOf(i + k)
+			return t > endTime || min(s.X(t), s.Width-1) > x
+		}
+
+		// An exponential search costs only as much as this pixel has marks, however many follow.
+		within, beyond := 0, 1
+		for i+beyond < len(events) && !isBeyond(beyond) {
+			within, beyond = beyond, 2*beyond
+		}
+		untested := min(beyond, len(events)-i) - (within + 1)
+		count := within + 1 + sort.Search(untested, func(k int) bool { return isBeyond(within + 1 + k) })
+
+		s.Marks = append(s.Marks, ScrubberMark{X: x, Kind: kind, Count: count, FirstEvent: int(events[i])})
+		i += count
 	}
 }
 
