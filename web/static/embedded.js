@@ -53,8 +53,12 @@ let deferred = null; // while there is a preview: the commands that wait until t
 let told = null; // the ready message, for pages that ask later
 let lastMarker = null; // a preview may show it before the surrounding page has sent anything
 let saveID; // of the request that is being answered
+let momentMs; // that the reader sees, once the program has reported one
 
 function tell(message) {
+    if (message.type === "time") {
+        momentMs = message.t / 1e6;
+    }
     if (message.type === "saved") {
         message.id = saveID;
     }
@@ -187,10 +191,27 @@ window.parleyFrame = {
     },
 };
 
+// aimAtMoment makes the link to the playground open where the reader is. A short link has its parameters in the query,
+// and a full link in the fragment.
+function aimAtMoment({currentTarget: link}) {
+    const ms = momentMs ?? window.parley?.previewPosition?.at;
+    if (ms === undefined || options.lesson) {
+        return;
+    }
+    const moment = `t=${Number(ms.toFixed(6))}ms`;
+    const address = link.getAttribute("href");
+    const oldMoment = /([?&])t=[^&#]*/g;
+    const separator = /[?#]/.test(address) ? "&" : "?";
+    link.href = address.match(oldMoment) ? address.replace(oldMoment, `$1${moment}`) : address + separator + moment;
+}
+
 // boot.js shows the progress of the download and its failures. The surrounding page gets the
 // same.
 document.addEventListener("DOMContentLoaded", () => {
     const open = document.getElementById("open");
+    for (const type of ["click", "pointerdown", "contextmenu"]) {
+        open.addEventListener(type, aimAtMoment);
+    }
     // The playground would narrate a look-aside cache as if it were replicated.
     open.hidden ||= options.view.split(",").includes("cache");
     if (options.lesson) {

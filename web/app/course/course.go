@@ -42,6 +42,7 @@ func New(w *workspace.Workspace) *Course {
 				p.Exit()
 			}
 		case workspace.ModeChanged:
+			w.Share.Walkthrough = nil
 			if !w.Traits().CanSimulate { // a room offers no way back to a lesson
 				c.pausedLesson, c.pausedPractice = nil, nil
 			}

@@ -109,6 +109,10 @@ func (l *Lesson) Address() string { return lessonPath + l.Name + "/" + strconv.I
 func (l *Lesson) announceStep() {
 	l.ws.Share.IsOpen = false
 	l.ws.Popover.Close()
+	if shared := l.ws.Share.Walkthrough; shared != nil {
+		shared.Step = min(l.StepIndex+1, len(l.Plan.Steps)) // the summary makes no sense to someone who has seen no step
+	}
+
 	if l.IsWalkthrough() {
 		l.showScenarioAddress()
 	} else {

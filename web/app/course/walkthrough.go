@@ -2,11 +2,15 @@ package course
 
 import (
 	"cmp"
+	"sort"
+	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/lab/judge/suite"
 	"parley/consensus/sim/scenario"
+	"parley/live/frame"
 	"parley/web/app/player"
+	"parley/web/app/share"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
 	"parley/web/lesson/walkthrough"
@@ -20,6 +24,15 @@ func (c *Course) PollFoundRun() {
 	if found == nil || c.ws.Player.Phase() != player.Running {
 		return
 	}
+
+	// A link that no longer replays says so in the playground. Its walkthrough would explain another run.
+	if o := c.ws.Share.Origin(); found.Step > 0 && c.ws.Share.ShowsOriginal() && o.LinkInfo.IsRecording && o.Verdict.State != frame.Equal {
+		if o.Verdict.State != frame.Checking {
+			c.ws.Opening.Found = nil
+		}
+		return
+	}
+
 	side := c.ws.Player.Sides[found.Side]
 	run := &side.Run
 	switch outcome, isViolated := walkthrough.ViolationOutcome(run, side.Script, found.End); {
@@ -42,11 +55,23 @@ func (c *Course) PollFoundRun() {
 func (c *Course) openWalkthrough(f *workspace.FoundRun, outcome walkthrough.Outcome) {
 	s := c.ws.Player.Sides[f.Side]
 	c.ws.Opening.Found = nil
+	shared := &share.Walkthrough{Title: c.ws.Share.Title, End: max(f.End, outcome.End.T), IsStall: !f.ViolatesInvariant}
+	if f.Side == 0 {
+		shared.Scenario = c.ws.Share.ScenarioName()
+	}
+
 	l := c.newWalkthrough(false /* keepsOrigin */)
+	c.ws.Share.Walkthrough = shared
 	l.violationTime = outcome.Violation.T
 	files, cursors := walkthrough.Generate(&s.Run, outcome)
 	l.stepCursors = cursors
-	l.handleFiles(lesson.Bundle(files), "1")
+
+	step := f.Step
+	if step == 0 && f.At > 0 {
+		step = sort.Search(len(cursors), func(i int) bool { return cursors[i].T > f.At })
+	}
+	shared.Step = max(1, min(step, len(cursors)))
+	l.handleFiles(lesson.Bundle(files), strconv.Itoa(shared.Step))
 }
 
 // newWalkthrough enters a walkthrough that has no steps yet, and keeps the undo history that leads back to the

@@ -6,6 +6,6 @@
 //	links.go     what can be copied
 //	qr.go        QR codes of links
 //	site.go      the address under which others reach the site
-//	lesson.go    a step of a lesson, which is offered instead of a run
+//	lesson.go    a step of a lesson, which is offered instead of a run, or of a walkthrough
 //	file.go      pictures and traces as files
 package share

@@ -1,8 +1,11 @@
 package share
 
 import (
+	"strconv"
 	"strings"
 
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/export/snippet"
 	"parley/web/render/picture/scene"
 	"parley/web/texts"
@@ -32,4 +35,33 @@ func (s *Share) OpenForLesson(l Lesson) {
 	s.Lesson = &l
 	s.CopiedItem, s.CopyError = "", ""
 	s.FindSites(func() {})
+}
+
+// StepParameter is followed by the number of a step, from 1. It makes a link open with the walkthrough that explains how
+// its run breaks a guarantee.
+const StepParameter = "&step="
+
+// Walkthrough describes the open walkthrough of a run that fails. The receiver's page generates it again from the run.
+type Walkthrough struct {
+	Scenario, Title string         // of the built-in run; "" if a search has found the run
+	End             consensus.Time // how much of the run the walkthrough depends on
+	Step            int            // from 1
+	IsStall         bool           // only the search knows why the run stalls, so a link has no walkthrough
+}
+
+// LinkedName returns the name of the scenario that a full link has in place of the run's code, or "".
+func (s *Share) LinkedName() string {
+	if w := s.Walkthrough; w != nil && w.Title == s.Title {
+		return w.Scenario
+	}
+	return s.ScenarioName()
+}
+
+// linkParameters returns what a link says about the sender's screen, without a leading separator.
+func (s *Share) linkParameters() string {
+	parameters := "t=" + scenario.FormatSpan(s.player.T()) + s.Stage.LinkParameter()
+	if w := s.Walkthrough; w != nil && !w.IsStall {
+		parameters += StepParameter + strconv.Itoa(w.Step)
+	}
+	return parameters
 }

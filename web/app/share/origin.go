@@ -174,10 +174,10 @@ func (s *Share) ScenarioName() string {
 // linkFragment returns the part of the full link after the site's address.
 func (s *Share) linkFragment() string {
 	code := s.Link.Code
-	if name := s.ScenarioName(); name != "" {
+	if name := s.LinkedName(); name != "" {
 		code = "s=" + name // a name is easier to read than a code
 	}
-	return "#" + code + "&t=" + scenario.FormatSpan(s.player.T()) + s.Stage.LinkParameter()
+	return "#" + code + "&" + s.linkParameters()
 }
 
 // recordAddressBar records that the address bar shows the link of the current run. That link becomes the origin,

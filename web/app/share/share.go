@@ -50,6 +50,7 @@ type Share struct {
 	Platform       Platform // nil: nothing is copied, saved or shown in the address bar
 	IsOpen         bool
 	Lesson         *Lesson        // the lesson that is offered instead of the run; nil: none
+	Walkthrough    *Walkthrough   // the one that is open; nil: none
 	Title          string         // the title of the run
 	TitleField     forms.Field    // the title as it is being typed
 	SideIndex      int            // the side whose run is offered; 0 unless two runs are compared
@@ -212,7 +213,7 @@ func (s *Share) shorten() {
 		s.IsShortening = false
 		s.ShortLink, s.ShortLinkError = "", why
 		if id != "" {
-			s.ShortLink = host + "/s/" + id + "?t=" + scenario.FormatSpan(s.player.T()) + s.Stage.LinkParameter()
+			s.ShortLink = host + "/s/" + id + "?" + s.linkParameters()
 		}
 		s.finishRenewal()
 	}

@@ -118,6 +118,10 @@ func (w *Workspace) ShareSide(s *player.Side) {
 // linkEnd returns the moment up to which a link holds the run. That includes the lines of the script that have not been
 // played yet, because playback can reach them while the dialog is open.
 func (w *Workspace) linkEnd() consensus.Time {
+	if walkthrough := w.Share.Walkthrough; walkthrough != nil && !walkthrough.IsStall { // later harm would change its steps
+		return walkthrough.End
+	}
+
 	frontier := w.ShownVersion().Goal.Frontier
 	if !w.Traits().CanEdit {
 		return frontier

@@ -2,6 +2,7 @@ package workspace
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -97,10 +98,10 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 		w.ShowFigureParts(views)
 	}
 
-	switch {
+	switch step := stepOf(origin); {
 	case w.Traits().IsFigure: // a figure shows what its author has chosen, and no walkthrough
-	case namesFoundRun(origin.Address):
-		w.Opening.Found = &FoundRun{Found: frame.Found{ViolatesInvariant: true, End: linked.End}}
+	case namesFoundRun(origin.Address) || step > 0:
+		w.Opening.Found = &FoundRun{Found: frame.Found{ViolatesInvariant: true, End: linked.End}, Step: step, At: linked.At}
 	case !origin.IsFile && !strings.Contains(origin.Address, showParameter):
 		w.Opening.Then = func() { w.Publish(LinkShown{}) }
 	}
@@ -131,4 +132,12 @@ func (w *Workspace) replayStart() consensus.Time { return playback.Opening(&w.Si
 // namesFoundRun reports whether an address names a scenario of the library that fails because of a missing rule or a lie.
 func namesFoundRun(address string) bool {
 	return strings.Contains(address, "-without-") || strings.Contains(address, "-lie-")
+}
+
+// stepOf returns the step of a walkthrough that a link names, or 0.
+func stepOf(origin *share.Origin) int {
+	_, rest, _ := strings.Cut(origin.Address, share.StepParameter)
+	number, _, _ := strings.Cut(rest, "&")
+	step, _ := strconv.Atoi(number)
+	return max(step, 0)
 }

@@ -189,4 +189,6 @@ func (w *Workspace) ReopenFunc(script string) func() {
 type FoundRun struct {
 	frame.Found
 	Side int
+	Step int // at which the walkthrough opens, from 1; if 0, it is the step of the moment At
+	At   consensus.Time
 }

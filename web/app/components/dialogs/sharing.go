@@ -1,6 +1,8 @@
 package dialogs
 
 import (
+	"strconv"
+
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
 	"parley/web/app/share"
@@ -79,6 +81,12 @@ func (c *Sharing) fillRun(p *page.Page) {
 		return
 	}
 	c.Description = describeLink(dialog, side.HasPlugin())
+	if w := dialog.Walkthrough; w != nil && w.IsStall {
+		c.Description = texts.Join(c.Description, texts.Get("share.run-only"))
+	} else if w != nil && dialog.Link.FitsInLink {
+		c.Description = texts.Join(c.Description, texts.Get("share.at-step", "n", strconv.Itoa(w.Step)))
+	}
+
 	if side.HasPlugin() {
 		c.EngineFileNote = texts.Get("share.needs-file", "name", side.FileName)
 		if p.EngineDialog.RunsExampleEngine() {
@@ -96,7 +104,7 @@ func describeLink(s *share.Share, hasPlugin bool) string {
 		return texts.Get("share.long-file")
 	case !s.Link.FitsInLink:
 		return texts.Get("share.long")
-	case s.ScenarioName() != "":
+	case s.LinkedName() != "":
 		return texts.Get("share.says-example")
 	}
 	description := texts.Count("share.says", len(s.Link.Code))
