@@ -545,3 +545,18 @@ func TestCompareLeavesTheSettingsAsTheyWere(t *testing.T) {
 		pagetest.Expect(t, "the crashed node is up", p.Side().Node(2).Up, false)
 	}
 }
+
+func TestThereIsNoOutageBeforeAFault(t *testing.T) {
+	const script = "nodes 3\nclients 1\npace 10/s\nat 1s crash n1\n"
+	for at, hasOutage := range map[consensus.Time]bool{900 * ms: false, 2500 * ms: true} {
+		p := pagetest.ComparedAt(t, script, "engine multipaxos\n"+script, at)
+		p.ShowTab(workspace.TabCompare)
+		outage := ""
+		for _, row := range p.Screen().Comparison.Metrics {
+			if row.Key == "outage" {
+				outage = row.A + row.B
+			}
+		}
+		pagetest.Expect(t, fmt.Sprintf("%q at %v is an outage", outage, p.Player.T()), strings.ContainsAny(outage, "123456789"), hasOutage)
+	}
+}

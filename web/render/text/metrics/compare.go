@@ -77,7 +77,7 @@ var metricTable = [...]metric{
 	{"given-up", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.GivenUp) }, wording.FormatInt},
 	{"gone", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.LostWrites) }, wording.FormatInt},
 	{"missing", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.MissingWrites) }, wording.FormatInt},
-	{"outage", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.LongestOutage) }, formatDuration},
+	{"outage", "clients", preferLower, timeoutNoise, (*Metrics).outage, formatDuration},
 	{"median", "clients", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.MedianLatency) }, formatDuration},
 	{"worst", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.WorstLatency) }, formatDuration},
 
@@ -104,6 +104,14 @@ func (m *Metrics) elections() int64 {
 		return -1
 	}
 	return int64(m.Elections)
+}
+
+// outage returns the longest outage, or -1 before the first fault. Until then, clients wait only as long as they always do.
+func (m *Metrics) outage() int64 {
+	if m.FaultAt < 0 {
+		return -1
+	}
+	return int64(m.LongestOutage)
 }
 
 // decisionRate returns the decisions per second in hundredths, or -1 at time 0.
