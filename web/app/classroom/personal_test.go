@@ -1,6 +1,7 @@
 package classroom_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -250,4 +251,18 @@ func TestASentinelAndAServerRunInTabs(t *testing.T) {
 	b.Wait(20 * consensus.Second)
 	pagetest.Expect(t, "the primary at "+first.Moment(), first.Side().Leader(), 5)
 	pagetest.Expect(t, "the tabs ran their nodes", b.Room.Stats().TabSteps > steps, true)
+}
+
+// A relay that has restarted marks the seat as away, and can't know whether its tab still exists.
+func TestATabThatDidNotReturnCanBeOpenedAgain(t *testing.T) {
+	_, first, _ := inTabs(t)
+	room := first.Classroom.Room()
+	seat := &room.Status.Seats[2]
+	seat.State = frame.SeatAway
+	pagetest.Expect(t, "while the tab only sleeps", first.Screen().Bar.StatusText, "N3 runs in its own tab.")
+
+	holder := slices.IndexFunc(room.Status.Members, func(m frame.Member) bool { return m.Number == seat.Member })
+	room.Status.Members[holder].Connected = false
+	pagetest.Expect(t, "without its connection", first.Screen().Bar.StatusText, "No node has its own tab.")
+	pagetest.Expect(t, "the node for the next tab", room.NodeForNewTab(consensus.None), 3)
 }

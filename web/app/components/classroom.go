@@ -222,7 +222,9 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 			c.addParagraph("**" + violation.Name + "**: " + violation.Text)
 		}
 	}
-	c.addNodeAnswers(run, r, q)
+	if showsLessonText := r.Status.Lesson != "" && c.Question == ""; !showsLessonText {
+		c.addNodeAnswers(run, r, q)
+	}
 	if names := r.AwaitedNames(); r.Questions.MillisLeft > 0 && len(names) > 0 {
 		c.addAwaitedNames(names)
 		return
@@ -264,8 +266,8 @@ func (c *Card) addClientTotals(s *player.Side) {
 
 // addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules require.
 func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Question) {
-	if cardQuestion != nil && cardQuestion.Open && (cardQuestion.Kind == frame.QuestionFromLesson || len(c.Table) > 0) {
-		return // an open question of the lesson needs the space, and one for a node needs the table
+	if cardQuestion != nil && cardQuestion.Open && len(c.Table) > 0 {
+		return // an open question for a node needs the table
 	}
 	for _, q := range nodeAnswersUnder(run, r, cardQuestion) {
 		given := frame.Choice(0)
@@ -284,50 +286,60 @@ func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Q
 	}
 }
 
-// requestRound identifies the requests that several nodes get for the same purpose, such as the votes of one term.
-type requestRound struct {
-	kind consensus.MessageKind
-	term consensus.Term // 0 without leaders, where competing proposers share one question
+// requestSubject is what a question for a node is about. The requests of one broadcast have the same subject.
+type requestSubject struct {
+	kind        consensus.MessageKind
+	term        consensus.Term
+	sender      consensus.NodeID
+	label       string // names the entries or the value
+	asksForVote bool   // or for a promise; the room asks about no other request without a payload
 }
 
-// nodeAnswersUnder returns the closed questions for nodes that belong under the card's question, which may be nil.
-// They are about one round: that of the card's question if it is for a node, and otherwise the latest one since.
-func nodeAnswersUnder(run *view.Run, r *live.Room, cardQuestion *frame.Question) []*frame.Question {
-	hasLeaders := !r.Side().IsLeaderless()
-	roundOf := func(q *frame.Question) (round requestRound) {
-		if sent, _ := run.MessageEvents(q.Message); sent >= 0 {
-			round.kind = run.Event(sent).MessageKind()
-			if hasLeaders {
-				round.term = run.Event(sent).Term
-			}
-		}
-		return round
+func subjectOf(run *view.Run, q *frame.Question) requestSubject {
+	sent, _ := run.MessageEvents(q.Message)
+	if sent < 0 {
+		return requestSubject{}
 	}
-	belongs := func(q *frame.Question) bool {
-		switch {
-		case cardQuestion == nil:
-			return true
-		case cardQuestion.Kind == frame.QuestionWillAccept:
-			return roundOf(q) == roundOf(cardQuestion)
-		case cardQuestion.Kind == frame.QuestionWhoLeads && hasLeaders:
-			return roundOf(q).term == cardQuestion.Term
-		}
-		return q.Number > cardQuestion.Number
+	e := run.Event(sent)
+	return requestSubject{
+		kind: e.MessageKind(), term: e.Term, sender: e.Node,
+		label: wording.SentLabel(run, q.Message).Text, asksForVote: e.Flags&consensus.FlagPayload == 0,
 	}
+}
 
-	var closed []*frame.Question
+// nodeAnswersUnder returns the closed questions for nodes that are about the subject of the card's question. If that is
+// nil, they are those about the latest request.
+func nodeAnswersUnder(run *view.Run, r *live.Room, cardQuestion *frame.Question) (answers []*frame.Question) {
 	for i := range r.Questions.List {
-		q := &r.Questions.List[i]
-		if q.Kind == frame.QuestionWillAccept && !q.Open && q.Right != frame.Undecidable && belongs(q) {
-			closed = append(closed, q)
+		if q := &r.Questions.List[i]; q.Kind == frame.QuestionWillAccept && !q.Open && q.Right != frame.Undecidable {
+			answers = append(answers, q)
 		}
 	}
-	if len(closed) == 0 {
+	if len(answers) == 0 {
 		return nil
 	}
 
-	latest := roundOf(closed[len(closed)-1])
-	return slices.DeleteFunc(closed, func(q *frame.Question) bool { return roundOf(q) != latest })
+	cardQuestion = cmp.Or(cardQuestion, answers[len(answers)-1])
+	belongs := func(q *frame.Question) bool {
+		switch subject := subjectOf(run, q); {
+		case cardQuestion.Kind == frame.QuestionWillAccept:
+			return subject == subjectOf(run, cardQuestion)
+		case cardQuestion.Kind != frame.QuestionWhoLeads || !subject.asksForVote:
+			return false
+		case r.Side().IsLeaderless(): // competing proposers share one question
+			return q.Number > cardQuestion.Number
+		default:
+			return subject.term == cardQuestion.Term
+		}
+	}
+	answers = slices.DeleteFunc(answers, func(q *frame.Question) bool { return !belongs(q) })
+	if len(answers) == 0 {
+		return nil
+	}
+
+	// An election can have pre-votes and votes, but the table has one heading.
+	latest := subjectOf(run, answers[len(answers)-1])
+	return slices.DeleteFunc(answers, func(q *frame.Question) bool { return subjectOf(run, q).kind != latest.kind })
 }
 
 // nodeAnswersHeading returns the first row of the table of answers. It names the message that q is about.

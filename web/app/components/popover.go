@@ -213,6 +213,14 @@ func (c *Popover) fillBranches(p *page.Page) {
 	}
 }
 
+// toolLabel names a command as its button on a wide screen does.
+func toolLabel(p *page.Page, command string) string {
+	if command == "room" {
+		return roomLabel(p)
+	}
+	return texts.Get("command." + command)
+}
+
 // fillTools lists the commands that have no button of their own. A narrow screen has fewer buttons.
 func (c *Popover) fillTools(p *page.Page) {
 	c.Kind, c.Title = "tools", texts.Get("top.tools")
@@ -228,7 +236,7 @@ func (c *Popover) fillTools(p *page.Page) {
 		for _, t := range tools {
 			if t.isOffered {
 				group.Buttons = append(group.Buttons, widget.Button{
-					Name: t.command, Label: texts.Get("command." + t.command), Do: func() { p.RunCommand(t.command) },
+					Name: t.command, Label: toolLabel(p, t.command), Do: func() { p.RunCommand(t.command) },
 				})
 			}
 		}

@@ -32,6 +32,7 @@ type Top struct {
 	CanCompare, CanShare bool
 	CompareHint          string
 	CanOpenRoom          bool
+	RoomLabel            string
 	RoomHint             string
 }
 
@@ -75,6 +76,7 @@ func newTop(p *page.Page) Top {
 		CompareHint:       compareHint(p),
 		CanShare:          running && (traits.HasShareButton || traits.IsNarrated),
 		CanOpenRoom:       running && traits.HasRoomButton,
+		RoomLabel:         roomLabel(p),
 		RoomHint:          texts.Get("room.button.says"),
 	}
 	c.fillMainAlgorithms(p.Player.Sides[0].Algorithm())
@@ -224,4 +226,12 @@ func newOrigin(p *page.Page) (origin Origin) {
 		origin = Origin{State: "differs", Label: texts.Get("link.differs"), Description: texts.Get("link.differs.says")}
 	}
 	return origin
+}
+
+// roomLabel names what the room's dialog is for at the moment.
+func roomLabel(p *page.Page) string {
+	if r := p.Classroom.Room(); r != nil && !r.IsPersonal() {
+		return texts.Get("room.button.controls")
+	}
+	return texts.Get("room.button")
 }

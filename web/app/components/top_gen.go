@@ -210,7 +210,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.AddAttrInterface("disabled", !c.CanOpenRoom)
 			vgn.AddAttrInterface("hidden", !c.Traits().HasSidePanel)
 			vgn.AddAttrInterface("title", c.RoomHint)
-			vgn.SetInnerHTML(T("room.button"))
+			vgn.SetInnerHTML(c.RoomLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.Classroom.Dialog.Toggle() },

@@ -63,6 +63,16 @@ func (r *Room) cancelHandover() {
 	r.Handover = nil
 }
 
+// hasTab reports whether a tab runs a seat's node, awake or not. The relay can't tell a lost connection from a tab that was
+// closed while the relay was down. A student keeps such a seat, but one's own node may as well be opened again.
+func (r *Room) hasTab(seat frame.Seat) bool {
+	if seat.State == frame.SeatAway && r.IsPersonal() {
+		holder := r.findMember(seat.Member)
+		return holder != nil && holder.Connected
+	}
+	return seat.State == frame.SeatInTab || seat.State == frame.SeatAway
+}
+
 // NodeForNewTab returns the node that another tab of this browser would run. Among the nodes without a tab it prefers
 // wanted (which may be None), then one whose tab was closed, then the leader. It returns None if all nodes have tabs, or
 // if the browser lacks the key with which that tab joins.
@@ -74,10 +84,10 @@ func (r *Room) NodeForNewTab(wanted consensus.NodeID) consensus.NodeID {
 	side := r.Side()
 	for i, seat := range r.Status.Seats {
 		switch id := consensus.NodeID(i + 1); {
-		case seat.State == frame.SeatInTab, seat.State == frame.SeatAway, side.State().Removed.Has(id):
+		case r.hasTab(seat), side.State().Removed.Has(id):
 		case id == wanted:
 			return id
-		case seat.State == frame.SeatGone:
+		case seat.State != frame.SeatRelay:
 			closed = append(closed, id)
 		case id == side.Leader() && !side.Run.HidesSlots(): // in a single decision, nobody leads for long
 			free = slices.Insert(free, 0, id)

@@ -199,7 +199,7 @@ func (r *Room) StatusText() string {
 func (r *Room) describeTabs() string {
 	var nodes []consensus.NodeID
 	for i, seat := range r.Status.Seats {
-		if seat.State == frame.SeatInTab || seat.State == frame.SeatAway {
+		if r.hasTab(seat) {
 			nodes = append(nodes, consensus.NodeID(i+1))
 		}
 	}

@@ -340,3 +340,55 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	p.Acted(p.PressCardNext)
 	pagetest.Expect(t, "the next lesson", r.Lesson, "paxos-duel")
 }
+
+// All requests are of term 1, so only their subjects tell them apart.
+func TestAnswersAppearOnlyUnderQuestionsAboutTheirSubject(t *testing.T) {
+	r := pagetest.NewRelay()
+	r.Script = "nodes 3\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 60ms request c1: set x 1\nat 200ms request c1: set x 2\n"
+	r.Now, r.Room.Members[r.Me-1].Owner = 400*ms, true
+	p, _ := pagetest.InRoom(t, r)
+	request := func(node consensus.NodeID, after consensus.Time) frame.Question {
+		for i := range p.Side().Run.Len() {
+			e := p.Side().Run.Event(i)
+			isHeartbeat := after > 0 && e.Flags&consensus.FlagPayload == 0
+			if e.Kind == trace.Send && e.Node == 1 && e.Peer == node && e.T >= after && !isHeartbeat {
+				return frame.Question{Kind: frame.QuestionWillAccept, Node: node, Message: e.ID, Right: frame.Yes}
+			}
+		}
+		t.Fatalf("%v gets no request after %v", node, after)
+		return frame.Question{}
+	}
+
+	answers := map[string]frame.Question{"vote": request(2, 0), "x = 1": request(2, 60*ms), "x = 2": request(2, 200*ms)}
+	for _, c := range []struct {
+		question frame.Question
+		subject  string
+	}{
+		{frame.Question{Kind: frame.QuestionWhoLeads, Term: 1, Right: 1}, "vote"},
+		{frame.Question{Kind: frame.QuestionWillSurvive, Node: 1, Term: 1, Index: 2, Right: frame.Yes}, ""},
+		{frame.Question{Kind: frame.QuestionFromLesson, Index: 1, Right: frame.Yes}, ""},
+		{request(3, 0), "vote"},
+		{request(3, 60*ms), "x = 1"},
+		{request(3, 200*ms), "x = 2"},
+	} {
+		for subject, answer := range answers {
+			// A question for the class stays on the card while nodes answer. One for a node stays only until the next.
+			list := []frame.Question{c.question, answer}
+			if c.question.Kind == frame.QuestionWillAccept {
+				slices.Reverse(list)
+			}
+			list[0].Number, list[1].Number = 1, 2
+			r.Say(frame.Questions{Mode: frame.AsksAndWaits, List: list})
+
+			isShown := slices.ContainsFunc(p.Screen().Card.Table, func(row [3]string) bool { return strings.HasPrefix(row[0], "N2") })
+			what := fmt.Sprintf("the answer about %s under a question of kind %d about %q", subject, c.question.Kind, c.subject)
+			pagetest.Expect(t, what, isShown, subject == c.subject)
+		}
+	}
+}
+
+func TestAClassNamesTheButtonForItsControls(t *testing.T) {
+	pagetest.Expect(t, "alone", pagetest.Open(t, nil).Screen().Top.RoomLabel, "Run in tabs")
+	p, _ := pagetest.InRoom(t, pagetest.NewRelay())
+	pagetest.Expect(t, "in a class", p.Screen().Top.RoomLabel, "Room controls")
+}

@@ -28,6 +28,8 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "rooming"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "floating share rooming"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "dialog"}, vugu.VGAttribute{Namespace: "", Key: "tabindex", Val: "-1"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", c.Title)
+			vgn.AddAttrInterface("data-columns", c.Kind == "lobby" || c.Link != "")
+			vgn.AddAttrInterface("data-invites", c.Classroom.Dialog.IsInviting)
 			vgn.AddAttrInterface("data-kind", c.Kind)
 			vgn.AddAttrInterface("data-large", c.IsCodeEnlarged)
 			vgn.AddAttrInterface("data-owns", c.IsOwner)
