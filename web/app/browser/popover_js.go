@@ -134,7 +134,7 @@ func (b *browser) measureSubject(ring js.Value) subject {
 }
 
 // positionPopover places the popover beside its subject, or else at the button that opened it. On a phone it is a sheet
-// as wide as the window (see panels.css), above or below its subject.
+// as wide as the window (see panels/screens.css), above or below its subject.
 func (b *browser) positionPopover(popover js.Value) {
 	b.popoverSubject = b.measureSubject(b.document.Call("getElementById", [...]string{"ring", "ring-beside"}[b.page.Player.FocusedIndex]))
 	s, style := b.popoverSubject, popover.Get("style")

@@ -14,7 +14,7 @@ import (
 // open beside it. Beside a panel, that is the first of these: the moves of manual delivery, the card of a class, and the
 // invitation to a lesson. Whoever needs both the moves and the card of a class has no panel.
 //
-// "The side column" in page.css divides the height.
+// "The side column" in layout/grid.css divides the height.
 func (c *Screen) arrangeColumn(p *page.Page) {
 	if c.RoomPart == string(live.RoleTeacher) && p.Delivery.IsManual() {
 		c.HasQuizLayout = p.Classroom.Room().Status.Lesson != "" // the teacher leads a lesson from its card
