@@ -132,21 +132,18 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 		heard := naiveElection(w.Story, w.r).Nodes.Len()
 		return w.node(m[1]) == w.line.Owner && (w.r.isPreVote || m[2] == strconv.Itoa(heard) && heard < votersOf(w.Story, w.r).Len())
 	},
-	regexp.MustCompile(`(N\d) can’t reach a quorum`): func(w witness, m []string) bool {
-		r := w.r
-		last := end(w.Story, r)
-		repairs := []trace.Kind{trace.Boot, trace.Wake, trace.Heal, trace.Partition, trace.Parameter, trace.Byzantine}
-		for i := r.first + 1; i < last; i++ {
-			if e := w.run.Event(i); e.T > 0 && slices.Contains(repairs, e.Kind) { // The line tells of the time before it.
-				last = i
+	regexp.MustCompile(`((?:N\d(?:, | and ))*N\d) can’t reach a quorum`): func(w witness, m []string) bool {
+		var named, owners consensus.NodeSet
+		for _, name := range regexp.MustCompile(`N\d`).FindAllString(m[1], -1) {
+			named.Add(w.node(name))
+		}
+		for _, r := range w.rounds {
+			isInLine := r.first >= w.line.First && r.first <= w.r.first || r == w.r
+			if isInLine && named.Has(r.owner) && w.wasCutOff(r) {
+				owners.Add(r.owner)
 			}
 		}
-		// The round lasted at least as long as its owner heard of it.
-		return w.node(m[1]) == w.line.Owner && !w.ever(r.first, last, func(e *trace.Event, st *trace.State) bool {
-			isAlive := e.T < w.run.Event(w.closedAt(r)).T || e == w.run.Event(r.first)
-			return isAlive && (e.Kind == trace.Deliver || e.Kind == trace.Send) &&
-				w.reaches(st, func(n *trace.Node) bool { return w.promise(n) <= r.term })
-		})
+		return owners == named && named.Has(w.line.Owner) && w.wasCutOff(w.r)
 	},
 	regexp.MustCompile(`(N\d) yields to (\S+?)(?:\. |$)`): func(w witness, m []string) bool {
 		return w.node(m[1]) == w.line.Owner && w.sees(firstLine(w.Story, w.r).first, m[1], m[2])
@@ -253,10 +250,29 @@ func checkSentence(t *testing.T, s *Story, g group, l Line) {
 			t.Errorf("event %d: %v is down, but says no in %q", w.r.first, id, text)
 		}
 	}
-	if l.Kind == Election && !l.IsSolid && firstLine(s, w.r) == w.r && !strings.Contains(text, "can’t reach") {
+	isSummary := strings.Contains(l.Sentence.Head, " more ") // it names a reason only if all its rounds share it
+	if l.Kind == Election && !l.IsSolid && !isSummary && firstLine(s, w.r) == w.r && !strings.Contains(text, "can’t reach") {
 		anyone := func(*trace.Node) bool { return true }
 		if !w.ever(w.r.first, s.present, func(_ *trace.Event, st *trace.State) bool { return w.reaches(st, anyone) }) {
 			t.Errorf("event %d: %q never had a quorum", w.r.first, text)
 		}
 	}
+}
+
+// wasCutOff reports whether the owner of a round never had a quorum within reach.
+func (w witness) wasCutOff(r *round) bool {
+	w.r, w.line.Owner = r, r.owner
+	last := end(w.Story, r)
+	repairs := []trace.Kind{trace.Boot, trace.Wake, trace.Heal, trace.Partition, trace.Parameter, trace.Byzantine}
+	for i := r.first + 1; i < last; i++ {
+		if e := w.run.Event(i); e.T > 0 && slices.Contains(repairs, e.Kind) { // The line tells of the time before it.
+			last = i
+		}
+	}
+	// The round lasted at least as long as its owner heard of it.
+	return !w.ever(r.first, last, func(e *trace.Event, st *trace.State) bool {
+		isAlive := e.T < w.run.Event(w.closedAt(r)).T || e == w.run.Event(r.first)
+		return isAlive && (e.Kind == trace.Deliver || e.Kind == trace.Send) &&
+			w.reaches(st, func(n *trace.Node) bool { return w.promise(n) <= r.term })
+	})
 }

@@ -52,7 +52,7 @@ func readScript(t *testing.T, name string) string {
 
 func TestLinesGiveTheTrueReason(t *testing.T) {
 	for name, wanted := range map[string][]string{
-		"minority-looks-like-a-duel": {"set y 7: C1 waits [nobody]", "| prepare 2.N5 fails: N5 can’t reach a quorum", "more ballots fail: N4 can’t reach"},
+		"minority-looks-like-a-duel": {"set y 7: C1 waits [nobody]", "| prepare 2.N5 fails: N5 can’t reach a quorum", "more ballots fail: N4 and N5 can’t reach"},
 		"promises-without-marks":     {"5 of 5 promise, but N5 hears only 1 in time. N5 goes down [N1, N2, N3, N4, N5]", "N1 yields to 2.N5"},
 		"a-down-node-says-no":        {"N1 goes down [N1, N2] no [nobody]"},
 		"minority-seems-to-commit":   {"y=7: on 5 of 5, committed. C1 gets “ok”"},
