@@ -130,7 +130,7 @@ func (c *Screen) adaptToLesson(p *page.Page, l *course.Lesson) {
 func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	plan, stepCount := l.Plan, len(l.Plan.Steps)
 	switch {
-	case l.HasOwnRun:
+	case l.HasOwnRun():
 		c.Heading, c.LeaveLabel = "", texts.Get("story.back")
 	case l.Name == "":
 		c.Heading = ""

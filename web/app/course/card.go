@@ -19,8 +19,8 @@ func (l *Lesson) showParts() {
 	w := l.ws
 	w.Fold = lessonFolds
 	var parts []string
-	if l.markers != nil {
-		shown, large := scene.WalkthroughLogs(&l.player.Sides[0].Run, l.markers)
+	if l.kind == captions {
+		shown, large := scene.WalkthroughLogs(&l.player.Sides[0].Run, l.walkthrough.markers)
 		w.Fold.Logs, w.Fold.Ring = !shown, large
 	} else {
 		parts = l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].VisiblePanels
@@ -83,12 +83,12 @@ func (l *Lesson) fillPlaceholders(text string, revealed bool) string {
 		return lesson.BlankPlaceholders(text)
 	}
 
-	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.stepPlaces)]
-	values := lesson.ValuesAt(&l.player.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, revealed)
+	steps, index := l.located.stepsOf(l.Plan, l.StepIndex)
+	values := lesson.ValuesAt(&l.player.Sides[0].Run, steps, l.located.places, index, revealed)
 	if l.task != nil && revealed {
 		values.Now, values.Node = l.task.outcome.At, l.task.outcome.Actor
 		values.ActionCount = l.ActionsUsed
-		values.BestActionCount = len(steps[l.StepIndex-l.firstStep].Solution)
+		values.BestActionCount = len(steps[index].Solution)
 	}
 	filled, _ := values.Fill(text)
 	return filled
@@ -165,6 +165,6 @@ func (l *Lesson) SubmitAnswer(key string) {
 
 // Question returns the question of this step.
 func (l *Lesson) Question() lesson.Question {
-	steps := l.Plan.Steps[l.firstStep:]
-	return lesson.StepQuestion(&l.player.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, l.AnswerRevealed)
+	steps, index := l.located.stepsOf(l.Plan, l.StepIndex)
+	return lesson.StepQuestion(&l.player.Sides[0].Run, steps, l.located.places, index, l.AnswerRevealed)
 }

@@ -6,15 +6,12 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
-	"parley/web/app/share"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
 	"parley/web/render/model/playback"
-	"parley/web/render/model/view"
 	"parley/web/render/presenter"
 	"parley/web/texts"
 )
@@ -41,34 +38,37 @@ type Lesson struct {
 	AnswerByStep   map[int]string // the key of the reader's answer, "yes" or "no"
 	Solution       string         // a solution from the address: "for" and a time, then one line for each action
 	SolutionCopied bool           // the reader has copied the solution's link
-	HasOwnRun      bool           // in a walkthrough: the visitor has a run of their own to return to
 
-	ws                *workspace.Workspace
-	player            *player.Player // moves the run of a task; Lesson itself moves the run between two steps
-	course            *Course
-	files             lesson.Files
-	retry             func()                 // fetches the files again; nil unless that has failed
-	locatedRun        string                 // the name of the open run once its steps are located; otherwise ""
-	firstStep         int                    // the index of the first step of that run
-	stepPlaces        []lesson.Place         // where the steps of that run begin, from firstStep on
-	legs              []playback.Leg         // the stretches of time that lead to the next step
-	onArrival         func()                 // is called at the end of the last leg
-	holdTime          consensus.Duration     // the real time until the first leg begins
-	playsIntoStep     bool                   // the step was reached with Continue, so it begins where the previous one stopped
-	awaitsVerdict     bool                   // the worker is checking the clients' answers in the opened run
-	announcedEvents   int                    // how many events a screen reader has been given
-	task              *task                  // the task that the reader works on; may be nil
-	solvedTasks       []int                  // the steps solved on this visit, since a figure has no storage
-	playgroundFolds   workspace.Folds        // restored when the lesson is left
-	playgroundHistory workspace.SavedHistory // in a walkthrough: the undo history of the visitor's own run
-	violationTime     consensus.Time         // in a walkthrough: when an invariant is broken; 0 if none is
-	stepCursors       []view.Cursor          // in a walkthrough about a found run: the moment of each step
-	markers           []scenario.Marker      // in a walkthrough of captions: one for each step
-	origin            *share.Origin          // in a walkthrough of captions: the link of its run; may be nil
+	ws     *workspace.Workspace
+	player *player.Player // moves the run of a task; Lesson itself moves the run between two steps
+	course *Course
+
+	kind        lessonKind
+	located     stepPlaces
+	motion      motion
+	walkthrough walkthroughState // zero in an authored lesson
+
+	files           lesson.Files
+	retry           func()          // fetches the files again; nil unless that has failed
+	playsIntoStep   bool            // the step was reached with Continue, so it begins where the previous one stopped
+	awaitsVerdict   bool            // the worker is checking the clients' answers in the opened run
+	announcedEvents int             // how many events a screen reader has been given
+	task            *task           // the task that the reader works on; may be nil
+	solvedTasks     []int           // the steps solved on this visit, since a figure has no storage
+	playgroundFolds workspace.Folds // restored when the lesson is left
 }
 
+// lessonKind says where the steps of a Lesson come from.
+type lessonKind uint8
+
+const (
+	authored lessonKind = iota // from the files of a folder
+	foundRun                   // a walkthrough: generated from a run that fails
+	captions                   // a walkthrough: one for each marker of a scenario or a link
+)
+
 // IsWalkthrough reports whether the lesson was generated from a run.
-func (l *Lesson) IsWalkthrough() bool { return l.Name == "" }
+func (l *Lesson) IsWalkthrough() bool { return l.kind != authored }
 
 // lessonFolds hides the parts of the page that a lesson shows only when a step asks for them.
 var lessonFolds = workspace.Folds{Panels: true, Logs: true, Timeline: true}
@@ -113,8 +113,8 @@ func (c *Course) EnterLesson(address string) {
 		return
 	}
 
-	l := c.newLesson(name, false /* keepsOrigin */)
-	l.Solution = solution
+	l := c.newLesson(authored)
+	l.Name, l.Solution = name, solution
 	l.fetch(step)
 }
 
@@ -136,16 +136,15 @@ func (l *Lesson) fetch(step string) {
 // CanRetry reports whether the files of the lesson could not be loaded. Advance then fetches them again.
 func (l *Lesson) CanRetry() bool { return l.retry != nil }
 
-// newLesson enters a lesson that has no steps yet. name is "" for a walkthrough. keepsOrigin is set for a walkthrough
-// about the link that is open.
-func (c *Course) newLesson(name string, keepsOrigin bool) *Lesson {
+// newLesson enters a lesson that has no steps yet.
+func (c *Course) newLesson(kind lessonKind) *Lesson {
 	c.ws.LeaveRun()
-	if !keepsOrigin {
+	if kind != captions { // those are about the link that is open
 		c.ws.ForgetOrigin()
 	}
 	l := &Lesson{
 		Playground: workspace.NewPlayground(c.ws), ws: c.ws, course: c, player: c.ws.Player, Playback: c.ws.Player,
-		Name: name, AnswerByStep: map[int]string{}, playgroundFolds: c.ws.Fold, origin: c.ws.Share.Origin(),
+		kind: kind, AnswerByStep: map[int]string{}, playgroundFolds: c.ws.Fold,
 	}
 	c.ws.EnterMode(l, l)
 	l.resetPage()
@@ -229,7 +228,7 @@ func (l *Lesson) handleFiles(bundle, step string) {
 
 // Traits returns the features of a lesson: the reader owns the run.
 func (l *Lesson) Traits() workspace.Traits {
-	return workspace.Traits{CanEdit: true, CanSimulate: true, IsNarrated: true, HasBasicFaultsOnly: true, HasLibrary: l.markers != nil}
+	return workspace.Traits{CanEdit: true, CanSimulate: true, IsNarrated: true, HasBasicFaultsOnly: true, HasLibrary: l.kind == captions}
 }
 
 // OpenFirstRun opens the run of the step, once the worker is ready and the lesson is loaded.
@@ -249,7 +248,7 @@ func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
 // ApplyAct applies an act at the beginning of the task, or later. An earlier one would remove the actions that prepare the task.
 func (l *Lesson) ApplyAct(a workspace.Act) {
 	if l.task != nil && l.player.Phase() == player.Running {
-		if start := l.placeOfStep(l.StepIndex).Start; l.player.T() < start {
+		if start := l.Place().Start; l.player.T() < start {
 			l.player.Show(start)
 		}
 	}
@@ -261,7 +260,7 @@ func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32
 	wasOpening := l.player.Phase() != player.Running
 	l.Playground.HandleFrame(s, f, requestNumber)
 	if _, ok := f.(frame.Acted); ok && l.task != nil {
-		l.legs = nil
+		l.motion.stop()
 		l.player.Play()
 		if !l.AnswerRevealed { // what the reader does after solving the task does not count
 			l.ActionsUsed = l.usedActions()
@@ -296,7 +295,7 @@ func (l *Lesson) handleOpened(s *player.Side) {
 		return
 	}
 	l.locateSteps(s)
-	if l.StepIndex-l.firstStep >= len(l.stepPlaces) {
+	if l.Place() == nil {
 		l.Failure = texts.Get("learn.broken")
 		return
 	}
@@ -305,19 +304,23 @@ func (l *Lesson) handleOpened(s *player.Side) {
 
 // locateSteps finds where each step begins in the open run, for the consecutive steps that share the current step's run.
 func (l *Lesson) locateSteps(s *player.Side) {
-	l.locatedRun, l.firstStep = l.Plan.Steps[l.StepIndex].Run, l.StepIndex
-	for l.firstStep > 0 && l.Plan.Steps[l.firstStep-1].Run == l.locatedRun {
-		l.firstStep--
+	steps := l.Plan.Steps
+	run := steps[l.StepIndex].Run
+	first, end := l.StepIndex, l.StepIndex
+	for first > 0 && steps[first-1].Run == run {
+		first--
 	}
-	end := l.firstStep
-	for end < len(l.Plan.Steps) && l.Plan.Steps[end].Run == l.locatedRun {
+	for end < len(steps) && steps[end].Run == run {
 		end++
 	}
-	if l.markers != nil {
-		l.stepPlaces = markerPlaces(s, l.markers)
-		return
+
+	var places []lesson.Place
+	if l.kind == captions {
+		places = markerPlaces(s, l.walkthrough.markers)
+	} else {
+		places, _ = lesson.Locate(steps[first:end], &s.Run, lesson.ScriptLength(l.files[run+".txt"]))
 	}
-	l.stepPlaces, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
+	l.located = stepPlaces{run: run, first: first, places: places}
 }
 
 // Stage returns the picture of the current step. A walkthrough keeps the picture that was chosen for its run.
@@ -351,7 +354,7 @@ func (l *Lesson) OpenPlayground() {
 	l.player.LimitFrontier(l.player.T())
 	l.ws.ChosenStage = l.Stage()
 	l.Exit()
-	if l.HasOwnRun {
+	if l.HasOwnRun() {
 		l.ws.History.OfferUndo(texts.Get("story.explore"))
 	}
 	l.course.Platform.ShowAddress("", workspace.NewHistoryEntry)
@@ -365,13 +368,14 @@ func (l *Lesson) Exit() {
 	if w.Mode != l {
 		return
 	}
-	l.legs, l.task = nil, nil
-	l.locatedRun = ""
+	l.task = nil
+	l.motion.stop()
+	l.located.invalidate()
 	l.player.SetPlaying(false)
 	w.EnterMode(workspace.NewPlayground(w), w.Player)
 	w.Fold = l.playgroundFolds
 	if l.IsWalkthrough() {
-		w.History.Restore(l.playgroundHistory)
+		w.History.Restore(l.walkthrough.history)
 	} else if l.Plan != nil {
 		l.course.pausedLesson = l
 	}

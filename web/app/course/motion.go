@@ -15,8 +15,38 @@ const readingLead = consensus.Second
 // to think would run out between two moves.
 const taskSlowdownMin = 5
 
+// motion is the way of the run to the moment at which it stops. The zero value stands still.
+type motion struct {
+	legs      []playback.Leg     // the stretches of time that lead there
+	hold      consensus.Duration // the real time until the first leg begins
+	onArrival func()
+}
+
+// start begins a motion along at least one leg, in place of any other.
+func (m *motion) start(legs []playback.Leg, onArrival func()) {
+	*m = motion{legs: legs, onArrival: onArrival}
+}
+
+// stop abandons the motion without calling onArrival.
+func (m *motion) stop() { *m = motion{} }
+
+func (m *motion) isActive() bool { return m.legs != nil }
+
+// destination returns the moment at which an active motion ends.
+func (m *motion) destination() consensus.Time { return m.legs[len(m.legs)-1].To }
+
+// advance returns the moment that an active motion reaches from now, within a span of real time.
+func (m *motion) advance(now consensus.Time, elapsed consensus.Duration) consensus.Time {
+	if m.hold > 0 {
+		m.hold -= elapsed
+		return now
+	}
+	t, _ := playback.Play(slices.Values(m.legs), now, elapsed)
+	return t
+}
+
 // IsMoving reports whether the run is on its way to a step, an answer or the goal of a task. It may be paused on the way.
-func (l *Lesson) IsMoving() bool { return l.legs != nil }
+func (l *Lesson) IsMoving() bool { return l.motion.isActive() }
 
 // motionSpan returns the part of the run that the card describes. It excludes the answer to an open question, and is
 // empty during an undecided task.
@@ -42,17 +72,18 @@ func (l *Lesson) playTo(to consensus.Time, within consensus.Duration, onArrival 
 		return
 	}
 	playback.ShortenLegs(legs, within)
-	l.legs, l.onArrival, l.holdTime = legs, onArrival, 0
+	l.motion.start(legs, onArrival)
 	l.player.Play()
 	l.player.FollowsCursor = true
 }
 
 // SkipToArrival jumps to the moment to which playTo is playing the run.
 func (l *Lesson) SkipToArrival() {
-	l.player.Show(l.legs[len(l.legs)-1].To)
-	l.legs = nil
+	onArrival := l.motion.onArrival
+	l.player.Show(l.motion.destination())
+	l.motion.stop()
 	l.player.Pause()
-	l.onArrival()
+	onArrival()
 }
 
 // CanReplay reports whether the step has stopped, and has a motion to show again.
@@ -79,15 +110,13 @@ func (l *Lesson) Tick(elapsed consensus.Duration) {
 	switch {
 	case l.player.Phase() != player.Running || !l.player.IsPlaying():
 	case l.player.Sides[0].HasPendingAction(): // the action may change the outcome of the task
-	case l.legs != nil && l.holdTime > 0:
-		l.holdTime -= elapsed
-	case l.legs != nil:
-		t, _ := playback.Play(slices.Values(l.legs), l.player.T(), elapsed)
-		if t >= l.legs[len(l.legs)-1].To {
+	case l.IsMoving():
+		now := l.player.T()
+		if t := l.motion.advance(now, elapsed); t >= l.motion.destination() {
 			l.SkipToArrival()
-			return
+		} else if t != now {
+			l.player.Show(t)
 		}
-		l.player.Show(t)
 	case l.task != nil:
 		limit := l.player.T() + elapsed/taskSlowdownMin
 		l.player.Tick(elapsed)

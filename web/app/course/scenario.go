@@ -58,8 +58,10 @@ func (c *Course) playCaptions(step int) {
 		origin.LinkInfo.Until = 0 // a visitor who takes over plays on beyond the end of the scenario
 	}
 
-	l := c.newWalkthrough(true /* keepsOrigin */)
-	l.Plan, l.files, l.markers, l.StepIndex = plan, lesson.Files{"run.txt": s.Script}, markers, step
+	l := c.newWalkthrough(captions)
+	l.Plan, l.StepIndex = plan, step
+	l.files = lesson.Files{"run.txt": s.Script}
+	l.walkthrough.markers = markers
 	if s.Head.Time >= markers[len(markers)-1].At { // otherwise GoTo opens the run again, and computes more of it
 		l.locateSteps(s)
 	}
@@ -68,13 +70,13 @@ func (c *Course) playCaptions(step int) {
 
 // ContinueFrom takes a walkthrough of captions to a moment. Between two markers, it is then on its way to the later one.
 func (l *Lesson) ContinueFrom(t consensus.Time, playing bool) {
-	step := slices.IndexFunc(l.markers, func(m scenario.Marker) bool { return m.At >= t })
-	if step < 0 || step >= len(l.stepPlaces) || t == l.player.T() {
+	step := slices.IndexFunc(l.walkthrough.markers, func(m scenario.Marker) bool { return m.At >= t })
+	if l.located.at(step) == nil || t == l.player.T() {
 		return
 	}
 	l.GoTo(step)
 	l.player.Show(t)
-	l.playTo(l.markers[step].At, playback.WaitMax, l.arriveAtStep)
+	l.playTo(l.walkthrough.markers[step].At, playback.WaitMax, l.arriveAtStep)
 	l.player.SetPlaying(playing && l.IsMoving())
 }
 
@@ -102,4 +104,6 @@ func (l *Lesson) showScenarioAddress() {
 }
 
 // IsAtLastCaption reports whether a walkthrough of captions has ended. Such a walkthrough has no summary.
-func (l *Lesson) IsAtLastCaption() bool { return l.markers != nil && l.StepIndex == len(l.markers)-1 }
+func (l *Lesson) IsAtLastCaption() bool {
+	return l.kind == captions && l.StepIndex == len(l.walkthrough.markers)-1
+}

@@ -8,16 +8,31 @@ import (
 	"parley/web/render/model/playback"
 )
 
-// placeOfStep returns where a step begins in its run.
-func (l *Lesson) placeOfStep(step int) *lesson.Place { return &l.stepPlaces[step-l.firstStep] }
+// stepPlaces records where consecutive steps begin in the run that they share. The zero value has no places.
+type stepPlaces struct {
+	run    string         // the name of the run, as long as it is open and unchanged; otherwise ""
+	first  int            // the index of the first of these steps in the lesson
+	places []lesson.Place // of those steps that the run reaches
+}
 
-// Place returns where the current step begins in its run, or nil as long as that is not known.
-func (l *Lesson) Place() *lesson.Place {
-	if l.Plan == nil || l.StepIndex >= l.firstStep+len(l.stepPlaces) || l.StepIndex < l.firstStep {
+// at returns the place of a step of the lesson, or nil if it is not known.
+func (p *stepPlaces) at(step int) *lesson.Place {
+	if step < p.first || step >= p.first+len(p.places) {
 		return nil
 	}
-	return l.placeOfStep(l.StepIndex)
+	return &p.places[step-p.first]
 }
+
+// stepsOf returns the steps of a lesson that have places, and the index of a step of the lesson among them.
+func (p *stepPlaces) stepsOf(plan *lesson.Lesson, step int) (steps []lesson.Step, index int) {
+	return plan.Steps[p.first : p.first+len(p.places)], step - p.first
+}
+
+// invalidate records that the run must be opened again for the next step. It keeps the places, which a task still needs.
+func (p *stepPlaces) invalidate() { p.run = "" }
+
+// Place returns where the current step begins in its run, or nil as long as that is not known.
+func (l *Lesson) Place() *lesson.Place { return l.located.at(l.StepIndex) }
 
 // GoTo shows a step at the moment where it stops, and puts it into the address bar.
 func (l *Lesson) GoTo(step int) {
@@ -32,11 +47,11 @@ func (l *Lesson) enterStep(step int) {
 		l.Solution, l.HintsShown = "", 0
 	}
 	l.StepIndex = max(0, min(step, len(steps)))
-	l.legs = nil
+	l.motion.stop()
 	switch {
 	case l.StepIndex == len(steps):
 		l.showEnd()
-	case l.task != nil || l.locatedRun != steps[l.StepIndex].Run || l.Place() == nil:
+	case l.task != nil || l.located.run != steps[l.StepIndex].Run || l.Place() == nil:
 		l.openRunOfStep() // a task has changed the open run, or it is another run, or it has not reached the step
 	default:
 		l.showStep()
@@ -48,7 +63,7 @@ func (l *Lesson) showEnd() {
 	l.player.Pause()
 	l.AnswerRevealed = false
 	l.task = nil
-	l.locatedRun = ""
+	l.located.invalidate()
 	if l.player.Phase() != player.Running { // the page was opened at the end of the lesson
 		script := l.files[l.Plan.Steps[l.StepIndex-1].Run+".txt"]
 		l.openScript(script, player.Goal{Cursor: lesson.ScriptLength(script), Frontier: lesson.ScriptLength(script)})
@@ -59,11 +74,11 @@ func (l *Lesson) showEnd() {
 // openRunOfStep opens the unchanged run of the current step. When it is open, handleOpened calls enterStep again.
 func (l *Lesson) openRunOfStep() {
 	l.task, l.AnswerRevealed = nil, false
-	l.locatedRun, l.stepPlaces = "", nil // until then another run is shown, to which the places do not belong
+	l.located = stepPlaces{} // until then another run is shown, to which the places do not belong
 	script := l.files[l.Plan.Steps[l.StepIndex].Run+".txt"]
 	goal := player.Goal{Frontier: lesson.ScriptLength(script)}
-	if l.markers != nil {
-		goal.ComputeUntil = l.markers[len(l.markers)-1].At
+	if l.kind == captions {
+		goal.ComputeUntil = l.walkthrough.markers[len(l.walkthrough.markers)-1].At
 	}
 	l.openScript(script, goal)
 }
@@ -82,13 +97,13 @@ func (l *Lesson) showStep() {
 	}
 	l.player.Show(l.Place().PreviousEnd)
 	l.playTo(stop, playback.WaitMax-readingLead, l.arriveAtStep)
-	l.holdTime = readingLead
+	l.motion.hold = readingLead
 }
 
 // arriveAtStep is called when the run has reached the current step.
 func (l *Lesson) arriveAtStep() {
-	if l.stepCursors != nil { // a walkthrough stops at one event, even if others have the same time
-		l.player.ShowAt(l.player.Sides[0], l.stepCursors[l.StepIndex])
+	if l.kind == foundRun { // it stops at one event, even if others have the same time
+		l.player.ShowAt(l.player.Sides[0], l.walkthrough.cursors[l.StepIndex])
 	}
 	if l.Plan.Steps[l.StepIndex].Kind == lesson.Do && l.task == nil {
 		l.startTask()
@@ -99,7 +114,7 @@ func (l *Lesson) arriveAtStep() {
 func (l *Lesson) openScript(script string, goal player.Goal) {
 	l.ws.History.Clear()
 	l.awaitsVerdict = false
-	l.ws.OpenScript(l.player.Sides[0], script, &goal, l.origin)
+	l.ws.OpenScript(l.player.Sides[0], script, &goal, l.walkthrough.origin)
 }
 
 // Address returns the address of the step.
@@ -165,7 +180,7 @@ func (l *Lesson) Advance() {
 		}
 	}
 	switch {
-	case l.IsAtLastCaption(), l.IsWalkthrough() && l.StepIndex == len(l.Plan.Steps) && !l.HasOwnRun:
+	case l.IsAtLastCaption(), l.IsWalkthrough() && l.StepIndex == len(l.Plan.Steps) && !l.HasOwnRun():
 		l.OpenPlayground()
 	case l.IsWalkthrough() && l.StepIndex == len(l.Plan.Steps):
 		l.Leave()

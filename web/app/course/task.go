@@ -43,10 +43,10 @@ const solutionLookahead = 3 * consensus.Second / 2
 // startTask opens the run of this step's task. If the address has a solution, it shows the end of that solution.
 // Otherwise it shows the beginning of the task.
 func (l *Lesson) startTask() {
-	start := l.placeOfStep(l.StepIndex).Start
+	start := l.Place().Start
 	script := lesson.TruncateScript(l.files[l.Plan.Steps[l.StepIndex].Run+".txt"], start)
 	l.task = &task{initialActionCount: len(scenario.ActionsOf(script))}
-	l.locatedRun = ""
+	l.located.invalidate()
 	l.ActionsUsed = 0
 	l.SolutionCopied = false
 	goal := player.Goal{Cursor: start, Frontier: start}
@@ -67,7 +67,7 @@ func (l *Lesson) solutionActions() string {
 // Solve plays the solution in the address, or the lesson's own solution if the address has none.
 func (l *Lesson) Solve() {
 	step := &l.Plan.Steps[l.StepIndex]
-	start := l.placeOfStep(l.StepIndex).Start
+	start := l.Place().Start
 	script := lesson.TruncateScript(l.files[step.Run+".txt"], start)
 	if l.Solution != "" {
 		script += l.solutionActions()
@@ -79,7 +79,8 @@ func (l *Lesson) Solve() {
 		}
 	}
 
-	l.AnswerRevealed, l.legs = false, nil
+	l.AnswerRevealed = false
+	l.motion.stop()
 	l.task.showsSolution = true
 	l.openScript(script, player.Goal{Cursor: start, Frontier: start, ComputeUntil: start + solutionLookahead, Playing: true})
 }
@@ -88,7 +89,7 @@ func (l *Lesson) Solve() {
 func (l *Lesson) handleTaskOpened(s *player.Side) {
 	l.ActionsUsed = l.usedActions()
 	l.AnswerRevealed = false
-	l.legs = nil
+	l.motion.stop()
 	l.task.judged, l.task.hasFailed = runExtent{}, false
 
 	awaitsMove := l.Plan.Steps[l.StepIndex].StartsPaused && l.ActionsUsed == 0

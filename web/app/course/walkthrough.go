@@ -14,9 +14,24 @@ import (
 	"parley/web/app/workspace"
 	"parley/web/lesson"
 	"parley/web/lesson/walkthrough"
+	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
+
+// walkthroughState holds what only walkthroughs need.
+type walkthroughState struct {
+	hasOwnRun bool                   // the visitor has a run of their own to return to
+	history   workspace.SavedHistory // the undo history of that run
+
+	// Of a found run:
+	violationTime consensus.Time // when an invariant is broken; 0 if none is
+	cursors       []view.Cursor  // the moment of each step
+
+	// Of captions:
+	markers []scenario.Marker // one for each step
+	origin  *share.Origin     // the link of the run; may be nil
+}
 
 // PollFoundRun is called on each tick. It opens the walkthrough of the found run once the outcome of that run is known.
 func (c *Course) PollFoundRun() {
@@ -60,11 +75,11 @@ func (c *Course) openWalkthrough(f *workspace.FoundRun, outcome walkthrough.Outc
 		shared.Scenario = c.ws.Share.ScenarioName()
 	}
 
-	l := c.newWalkthrough(false /* keepsOrigin */)
+	l := c.newWalkthrough(foundRun)
 	c.ws.Share.Walkthrough = shared
-	l.violationTime = outcome.Violation.T
+	l.walkthrough.violationTime = outcome.Violation.T
 	files, cursors := walkthrough.Generate(&s.Run, outcome)
-	l.stepCursors = cursors
+	l.walkthrough.cursors = cursors
 
 	step := f.Step
 	if step == 0 && f.At > 0 {
@@ -77,12 +92,15 @@ func (c *Course) openWalkthrough(f *workspace.FoundRun, outcome walkthrough.Outc
 // newWalkthrough enters a walkthrough that has no steps yet, and keeps the undo history that leads back to the
 // visitor's own run. If the page was opened with the walkthrough, that history is made of the runs that are stored for
 // this tab.
-func (c *Course) newWalkthrough(keepsOrigin bool) *Lesson {
+func (c *Course) newWalkthrough(kind lessonKind) *Lesson {
 	ownHistory, hasOwnRun := c.ws.History.Save()
-	l := c.newLesson("", keepsOrigin)
-	l.playgroundHistory, l.HasOwnRun = ownHistory, hasOwnRun
+	l := c.newLesson(kind)
+	l.walkthrough = walkthroughState{hasOwnRun: hasOwnRun, history: ownHistory, origin: c.ws.Share.Origin()}
 	return l
 }
+
+// HasOwnRun reports whether the lesson is a walkthrough, and the visitor has a run of their own to return to.
+func (l *Lesson) HasOwnRun() bool { return l.walkthrough.hasOwnRun }
 
 // DisabledRuleCount returns how many rules are off in the run of a walkthrough that breaks a guarantee; 0 in other lessons.
 func (l *Lesson) DisabledRuleCount() int {
@@ -110,16 +128,16 @@ func (l *Lesson) Compare() {
 	}
 	w := l.ws
 	script := l.player.Sides[0].Script
-	from := l.stepPlaces[min(1, len(l.stepPlaces)-1)].Start // the second step, if there is one
+	from := cmp.Or(l.located.at(1), l.located.at(0)).Start // the second step, if there is one
 	secondScript := scenario.Edit(script, func(s *scenario.Script) { s.SetRulesOff(nil) })
 	if tolerant != "" {
 		secondScript = w.ScriptForComparison(l.player.Sides[0], tolerant)
 		from = 0
 	}
 	l.OpenPlayground()
-	goal := &player.Goal{Cursor: from, Frontier: from, ComputeUntil: l.violationTime + workspace.ReplayAhead, Playing: true}
+	goal := &player.Goal{Cursor: from, Frontier: from, ComputeUntil: l.walkthrough.violationTime + workspace.ReplayAhead, Playing: true}
 	w.ReplaceRuns([]string{script, secondScript}, goal)
-	w.History.Restore(l.playgroundHistory)
+	w.History.Restore(l.walkthrough.history)
 	if tolerant == "" {
 		w.Replay.TrackRulesOn(1)
 	}
@@ -139,7 +157,7 @@ func (l *Lesson) Leave() {
 
 // showsViolation reports whether the lesson is a walkthrough that breaks a guarantee, and its run is ready.
 func (l *Lesson) showsViolation() bool {
-	return l.violationTime != 0 && len(l.stepPlaces) > 0 && l.player.Phase() == player.Running
+	return l.walkthrough.violationTime != 0 && len(l.located.places) > 0 && l.player.Phase() == player.Running
 }
 
 // OpenBug opens the run of a bug that the judge has found, and plays its captions from the given moment.
