@@ -224,7 +224,7 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 // closedAt returns the event at which a round ceased to be open, or the last before the fold.
 func (w witness) closedAt(r *round) int {
 	at := r.first
-	for _, c := range w.changes[:w.applied] {
+	for _, c := range w.undoLog[:w.applied] {
 		if c.round == r && c.other.isOpen {
 			at = c.event
 		}

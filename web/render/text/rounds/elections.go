@@ -49,7 +49,7 @@ func (d *reader) wantedBy(n *trace.Node) (request trace.Cell) {
 
 // support records that a node votes for the subject of its step, or promises its ballot.
 func (d *reader) support(n *trace.Node) {
-	if r := d.steps[n.ID].subject.newest(); !r.isSolid && !r.supporters.Has(n.ID) {
+	if r := d.steps[n.ID].subject.newest(); !r.hasSucceeded && !r.supporters.Has(n.ID) {
 		d.edit(d.electionAt(r, n)).supporters.Add(n.ID)
 	}
 }
@@ -71,7 +71,7 @@ func (d *reader) electionAt(r *round, n *trace.Node) *round {
 // hasFailed reports whether an election is over, and lost.
 func (r *round) hasFailed() bool {
 	isOver := !r.isOpen && !r.isContinued
-	return r.kind == Election && isOver && !r.isSolid
+	return r.kind == Election && isOver && !r.hasSucceeded
 }
 
 // marks returns the nodes that have a mark on a round's line. A failed election shows all its votes, since they explain
@@ -164,7 +164,7 @@ func (d *reader) win(r *round) {
 		return
 	}
 	d.edit(r)
-	r.isSolid, r.isOpen = true, false
+	r.hasSucceeded, r.isOpen = true, false
 	r.isHidden = r.isPreVote
 	if scope := d.scope(r.slot); !r.isPreVote {
 		d.lastElection[scope] = max(d.lastElection[scope], r.first)
@@ -230,7 +230,7 @@ func (d *reader) appoint(n *trace.Node) {
 	}
 	// The role and the set are separate events of one step.
 	if r == nil || d.run.Event(r.first).T != d.state.T {
-		r = d.add(&round{kind: Election, facts: facts{owner: n.ID, isSolid: true}})
+		r = d.add(&round{kind: Election, facts: facts{owner: n.ID, hasSucceeded: true}})
 		d.latest[k] = r
 		d.lastElection[0] = r.first
 	}

@@ -45,7 +45,7 @@ func (d *reader) beginReplication(owner *trace.Node, slot consensus.Index, c tra
 		owner: owner.ID, term: c.Term, cell: c, voters: d.quorums(owner), isOpen: true, isHidden: isNoOp(c) && !d.grammar.HasPhases,
 	}})
 	d.latest[entryKey(Replication, slot, c)] = r
-	if earlier := d.find(carrierKey(c.Client, c.Seq)); earlier == nil || !earlier.isSolid {
+	if earlier := d.find(carrierKey(c.Client, c.Seq)); earlier == nil || !earlier.hasSucceeded {
 		d.latest[carrierKey(c.Client, c.Seq)] = r
 	}
 	d.dropRead(c.Client, c.Seq)
@@ -90,14 +90,14 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 
 	d.latest[k] = r
 	d.edit(r).cell = c
-	if r.first == d.now {
+	if r.first == d.nextEvent {
 		r.apart = d.apartFrom(n)
 	}
 
 	// A line above a fault does not show what that fault has destroyed.
 	if !d.grammar.HasPhases && r.first > d.lastFault {
 		r.nodes = view.NodesWithEntry(d.state, c, slot)
-		if r.first == d.now {
+		if r.first == d.nextEvent {
 			d.takeOver(r, owner, n)
 		}
 	}
@@ -110,7 +110,7 @@ func (d *reader) takeOver(r *round, leader, n *trace.Node) {
 	r.term = n.Term
 	r.voters = d.quorums(leader)
 	r.refusers, r.reason = consensus.NodeSet{}, nil
-	isOpen := !r.isSolid && leader.Up && d.run.Role(leader.Role).IsLeader
+	isOpen := !r.hasSucceeded && leader.Up && d.run.Role(leader.Role).IsLeader
 	if isOpen && !r.isOpen {
 		d.open = append(d.open, r)
 	}
@@ -169,7 +169,7 @@ func (d *reader) catchUp(n *trace.Node, slot consensus.Index) {
 			return other.At(slot).HasEntry && view.EqualCommand(other.At(slot), c) || slot <= other.SnapshotIndex
 		})
 		r = d.add(&round{kind: Replication, topic: learnedEntry, slot: slot, apart: d.apartFrom(n), facts: facts{
-			cell: c, nodes: holders, hadIt: holders, voters: d.quorums(n), isSolid: true, isKnown: true,
+			cell: c, nodes: holders, hadIt: holders, voters: d.quorums(n), hasSucceeded: true, isKnown: true,
 		}})
 		d.latest[k] = r
 	}
@@ -178,7 +178,7 @@ func (d *reader) catchUp(n *trace.Node, slot consensus.Index) {
 }
 
 func (d *reader) succeed(r *round) {
-	r.isSolid, r.isOpen = true, false
+	r.hasSucceeded, r.isOpen = true, false
 	if r.phase1 != nil {
 		d.edit(r.phase1).sequel = unique
 		if r.isKnown && r.phase1.reporters.Len() == 0 {
@@ -200,14 +200,14 @@ func (d *reader) decide(n *trace.Node, slot consensus.Index) {
 	c := n.At(slot)
 	r := d.find(entryKey(Replication, slot, c))
 	// A node may learn of a value that it has accepted in another ballot than the one that chose it.
-	if chosen := d.find(chosenKey(slot, c)); chosen != nil && (r == nil || !r.isSolid) {
+	if chosen := d.find(chosenKey(slot, c)); chosen != nil && (r == nil || !r.hasSucceeded) {
 		r = chosen
 	}
 	isAlreadyKnown := r != nil && r.isKnown
 	if !c.HasEntry || isAlreadyKnown || d.steps[n.ID].input.Kind == trace.Boot {
 		return
 	}
-	if r == nil || !r.isSolid {
+	if r == nil || !r.hasSucceeded {
 		r = d.replication(n, slot)
 	}
 	d.edit(r).isKnown = true

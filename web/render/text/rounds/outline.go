@@ -65,8 +65,8 @@ func (d *reader) outlineNode(n *trace.Node, e *trace.Event, led bool) {
 		}
 	case trace.Role:
 		if leads := d.holdsOffice(n); leads != led {
-			d.add(&round{kind: Office, facts: facts{owner: n.ID, isSolid: leads, reason: s.reason}})
-			d.lastOffice = d.now
+			d.add(&round{kind: Office, facts: facts{owner: n.ID, hasSucceeded: leads, reason: s.reason}})
+			d.lastOffice = d.nextEvent
 		}
 	case trace.Crash:
 		if e.Exit() == trace.ExitStopped && s.reason != nil && s.reason.T == e.T { // why the node has exited
@@ -131,7 +131,7 @@ func (d *reader) outlineResponse(e *trace.Event) {
 	}
 	d.edit(r)
 	r.response = e
-	r.isSolid, r.isOpen = isAnswered, false
+	r.hasSucceeded, r.isOpen = isAnswered, false
 	r.isHidden = false
 	r.owner = consensus.None
 	if isAnswered {
@@ -148,7 +148,7 @@ func (s *Story) describeOutline(g *group) description {
 	r := g.last
 	if r.kind == Office {
 		key := "round.leaves-office"
-		if r.isSolid {
+		if r.hasSucceeded {
 			key = "round.takes-office"
 		}
 		p := description{head: run.Lang.Get(key, "node", run.Name(r.owner), "leader", run.LeaderWord())}

@@ -58,7 +58,7 @@ const (
 	lateSupport        // an Election: a vote or promise is given after a fault, when the round has already failed
 )
 
-// facts are the part of a round that depends on the fold.
+// facts are the part of a round that changes over time. They hold for the moment Story.present.
 type facts struct {
 	last  int // event
 	owner consensus.NodeID
@@ -74,7 +74,7 @@ type facts struct {
 	ending   *trace.Event // what has made the owner abandon the round
 	response *trace.Event // a Response or GiveUp
 
-	isSolid bool // it has succeeded; of an Office: its owner begins to lead
+	hasSucceeded bool // of an Office: its owner begins to lead
 
 	isOpen, isHidden, isContinued bool
 
@@ -87,17 +87,17 @@ type facts struct {
 	sequel   pattern // of the phase 2 after this phase 1
 }
 
-// A change holds the facts of a round on the other side of an event from the fold.
-type change struct {
+// An undoRecord lets a Story move back and forth across an event that changed a round, without reading it again.
+type undoRecord struct {
 	event int
 	round *round
-	other facts
+	other facts // those from before the event while Story.present is after it, and vice versa
 }
 
-// toggle undoes or redoes the change, and returns the number of its round.
-func (c *change) toggle() int {
-	c.round.facts, c.other = c.other, c.round.facts
-	return c.round.number
+// swap undoes or redoes the event's change, and returns the number of its round.
+func (u *undoRecord) swap() int {
+	u.round.facts, u.other = u.other, u.round.facts
+	return u.round.number
 }
 
 // A key identifies a round while it is being read.
@@ -133,12 +133,12 @@ type message struct {
 type reader struct {
 	outlineState
 
-	run     *view.Run
-	grammar *Grammar
-	now     int          // the event being read
-	state   *trace.State // after that event
-	rounds  []*round
-	changes []change
+	run       *view.Run
+	grammar   *Grammar
+	nextEvent int          // the first event that has not been read completely
+	state     *trace.State // after that event
+	rounds    []*round
+	undoLog   []undoRecord // in the order of their events
 
 	latest   map[key]*round
 	work     map[key]*work // by readKey, until the request ends
@@ -165,8 +165,8 @@ func (d *reader) readUntil(end int) {
 		d.work = map[key]*work{}
 	}
 
-	for ; d.now < end; d.now++ {
-		e := d.run.Event(d.now)
+	for ; d.nextEvent < end; d.nextEvent++ {
+		e := d.run.Event(d.nextEvent)
 		if d.grammar == outline {
 			d.readOutline(e)
 			continue
@@ -213,12 +213,12 @@ func (d *reader) readBefore(n *trace.Node, e *trace.Event) {
 func (d *reader) readAfter(n *trace.Node, e *trace.Event) {
 	switch e.Kind {
 	case trace.Boot:
-		d.awokeAt[n.ID] = d.now
+		d.awokeAt[n.ID] = d.nextEvent
 		fallthrough
 	case trace.TimerFire:
 		d.steps[n.ID] = step{input: *e, lastFault: d.lastFault}
 	case trace.Wake:
-		d.awokeAt[n.ID] = d.now
+		d.awokeAt[n.ID] = d.nextEvent
 	case trace.Deliver:
 		d.deliver(n, e)
 		d.trackRead(n, e)
@@ -257,10 +257,10 @@ func (d *reader) readAfter(n *trace.Node, e *trace.Event) {
 }
 
 func (d *reader) readBand(e *trace.Event) {
-	if sequence.ChangeAt(d.run, d.now) != sequence.NoChange {
+	if sequence.ChangeAt(d.run, d.nextEvent) != sequence.NoChange {
 		d.bands++
 		if e.Kind != trace.Loss && e.Kind != trace.Lie { // What happens to one message is part of its round.
-			d.lastFault = d.now
+			d.lastFault = d.nextEvent
 		}
 	}
 	switch e.Kind {
@@ -336,7 +336,7 @@ func (d *reader) followsFault(r *round, n *trace.Node) bool { return r.first < d
 // refuse records that a node says no to the subject of its step.
 func (d *reader) refuse(n *trace.Node) {
 	r := d.steps[n.ID].subject.newest()
-	if r.owner == n.ID || r.isSolid || r.nodes.Union(r.supporters).Union(r.refusers).Has(n.ID) {
+	if r.owner == n.ID || r.hasSucceeded || r.nodes.Union(r.supporters).Union(r.refusers).Has(n.ID) {
 		return
 	}
 	if d.followsFault(r, n) {
@@ -430,7 +430,7 @@ func (d *reader) quorums(n *trace.Node) *spec.Quorums {
 // add begins a round at the current event.
 func (d *reader) add(r *round) *round {
 	r.number = len(d.rounds)
-	r.first, r.last = d.now, d.now
+	r.first, r.last = d.nextEvent, d.nextEvent
 	r.bands = d.bands
 	r.down = r.nodes.Intersect(d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up }))
 	d.rounds = append(d.rounds, r)
@@ -444,9 +444,9 @@ func (d *reader) add(r *round) *round {
 
 // edit must precede any change to the facts of a round. It returns r.
 func (d *reader) edit(r *round) *round {
-	if r.last != d.now {
-		d.changes = append(d.changes, change{d.now, r, r.facts})
-		r.last = d.now
+	if r.last != d.nextEvent {
+		d.undoLog = append(d.undoLog, undoRecord{d.nextEvent, r, r.facts})
+		r.last = d.nextEvent
 	}
 	return r
 }

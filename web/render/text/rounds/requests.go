@@ -65,7 +65,7 @@ func (d *reader) retry(e *trace.Event) {
 	own := d.find(readKey(e.Node, e.Seq()))
 	hasOwnLine := own != nil && own.isOpen
 	carrier := d.find(carrierKey(e.Node, e.Seq()))
-	hasLiveEntry := carrier != nil && (carrier.isOpen || carrier.isSolid)
+	hasLiveEntry := carrier != nil && (carrier.isOpen || carrier.hasSucceeded)
 	hasOpenBallot := d.grammar.PreparesEachSlot && slices.ContainsFunc(d.open, func(r *round) bool {
 		return r.isOpen && r.cell.Client == e.Node && r.cell.Seq == e.Seq()
 	})
@@ -124,7 +124,7 @@ func isEndOfRequest(e *trace.Event) bool {
 // canTellEnd reports whether the line of a request's entry can also tell how the request ends.
 func (d *reader) canTellEnd(carrier *round, isAnswered bool) bool {
 	mayAnswerEarly := isAnswered && d.grammar.HasInSyncSet
-	matchesOutcome := carrier.isSolid == isAnswered || mayAnswerEarly
+	matchesOutcome := carrier.hasSucceeded == isAnswered || mayAnswerEarly
 	return matchesOutcome && carrier.hadIt.Len() == 0 && !carrier.repliesLate
 }
 
@@ -144,10 +144,10 @@ func (d *reader) endRequest(e *trace.Event) {
 	}
 	hasAdopted := d.hasChosenOtherValue(e.Node, e.Seq()) // respond forgets the request's work
 	d.respond(r, e)
-	r.isSolid, r.isOpen = isAnswered, false
+	r.hasSucceeded, r.isOpen = isAnswered, false
 	// One mark would suggest that the node has decided alone. Where slots are prepared, a rival's value may be the answer.
 	isWrite := !d.run.Machine.IsRead(d.run.Command(e.Node, e.Seq()))
-	wasDecided := carrier != nil && carrier.isSolid
+	wasDecided := carrier != nil && carrier.hasSucceeded
 	mayGetRivalValue := isWrite && d.grammar.PreparesEachSlot
 	if isAnswered && (wasDecided || mayGetRivalValue) {
 		r.isFromRecord = wasDecided || !hasAdopted
@@ -160,6 +160,6 @@ func (d *reader) hasChosenOtherValue(client consensus.NodeID, seq uint32) bool {
 	isForRequest := func(r *round) bool { return r != nil && r.cell.Client == client && r.cell.Seq == seq }
 	w := d.work[readKey(client, seq)]
 	return w != nil && slices.ContainsFunc(d.rounds[w.first.number:], func(r *round) bool {
-		return r.isSolid && isForRequest(r.phase1) && !isForRequest(r)
+		return r.hasSucceeded && isForRequest(r.phase1) && !isForRequest(r)
 	})
 }

@@ -1,8 +1,16 @@
 // Package rounds summarizes the start of a trace in one line for each round: an election or a phase 1, the replication
-// of an entry or a phase 2, a deletion, or a read. Package flow draws the lines above its fold, between the bands of
-// package sequence. An algorithm without a Grammar gets an outline instead, with lines for leaders and requests.
+// of an entry or a phase 2, a deletion, or a read. An algorithm without a Grammar gets an outline instead, with lines
+// for leaders and requests.
 //
-// The lines say what is true at one moment, and depend on no later event. They are in the order in which their rounds began.
+// The lines of a [Story] say what is true at one moment, its present, and depend on no later event. They are in the order
+// in which their rounds began. Package flow calls that moment the fold: it draws these lines for what came before, and
+// single messages for what follows.
+//
+// A Story has three stages:
+//
+//   - A reader reads each event once, and adds or changes a round.
+//   - An undo log keeps what each change has replaced, so seeking only undoes or redoes changes.
+//   - Consecutive rounds that are alike form a group, and each group becomes a [Line].
 package rounds
 
 import (

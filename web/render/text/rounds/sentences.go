@@ -136,9 +136,9 @@ func (d *reader) describeElection(r *round) description {
 		head, count = "round.pre-vote", "round.pre-votes"
 	case r.topic == lateSupport:
 		head = "round.late-vote"
-	case r.isSolid && !d.grammar.PreparesEachSlot:
+	case r.hasSucceeded && !d.grammar.PreparesEachSlot:
 		head = "round.wins"
-	case r.isSolid || r.isOpen || r.isContinued:
+	case r.hasSucceeded || r.isOpen || r.isContinued:
 		head = "round.runs"
 	}
 
@@ -157,7 +157,7 @@ func (d *reader) describeElection(r *round) description {
 	}
 
 	if d.grammar.PreparesEachSlot {
-		if r.cell.Client.IsClient() && (!r.isSolid || r.reporters.Len() > 0) { // no phase 2 may ever name this value
+		if r.cell.Client.IsClient() && (!r.hasSucceeded || r.reporters.Len() > 0) { // no phase 2 may ever name this value
 			p.head = run.Lang.Get("round.wants", "text", p.head, "value", wording.EntryLabel(run, r.cell))
 		}
 		p.head = d.inSlot(r, p.head)
@@ -167,7 +167,7 @@ func (d *reader) describeElection(r *round) description {
 	case r.topic == lateSupport:
 		p.briefHead = run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term))
 		p.detail = run.Lang.Get("round.over")
-	case !r.isSolid:
+	case !r.hasSucceeded:
 		p.detail = d.whyNot(r)
 	case r.reported.first != r.reported.last:
 		p.detail = run.Lang.Count("round.reports", r.reporters.Len(), "nodes", run.Names(r.reporters), "value", run.Lang.Get("round.values"))
@@ -230,7 +230,7 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 		result = "round.without-quorum"
 	case r.isKnown:
 		result = "round.decided"
-	case r.isSolid:
+	case r.hasSucceeded:
 		result = "round.unknown"
 	case isQuorum && r.cell.Term < r.term:
 		result = "round.old-term"

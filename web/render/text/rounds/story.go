@@ -13,12 +13,12 @@ import (
 type Story struct {
 	reader
 
-	present      int // the number of events that the lines describe
+	present      int // the moment that the lines describe, as a number of events; package flow puts its fold there
 	forkCount    int
 	anomalyCount int
-	applied      int     // how many of the changes are before the fold
+	applied      int     // how many records of undoLog are about events before present
 	groups       []group // one for each line
-	lastGroups   []group // for each round before the fold, the last group as it was after that round
+	lastGroups   []group // for each round that has begun by present, the last group as it was after that round
 
 	cut        int      // the event given to Cut
 	continuing []*round // the rounds that go on after it
@@ -49,16 +49,16 @@ func (s *Story) Update(run *view.Run, eventCount int) {
 	s.present = eventCount
 	s.continuing = s.continuing[:0]
 	unchanged := len(s.lastGroups)
-	for ; s.applied > 0 && s.changes[s.applied-1].event >= eventCount; s.applied-- {
-		unchanged = min(unchanged, s.changes[s.applied-1].toggle())
+	for ; s.applied > 0 && s.undoLog[s.applied-1].event >= eventCount; s.applied-- {
+		unchanged = min(unchanged, s.undoLog[s.applied-1].swap())
 	}
-	for ; s.applied < len(s.changes) && s.changes[s.applied].event < eventCount; s.applied++ {
-		unchanged = min(unchanged, s.changes[s.applied].toggle())
+	for ; s.applied < len(s.undoLog) && s.undoLog[s.applied].event < eventCount; s.applied++ {
+		unchanged = min(unchanged, s.undoLog[s.applied].swap())
 	}
-	if eventCount > s.now {
+	if eventCount > s.nextEvent {
 		s.readUntil(min(eventCount, run.Len()))
-		for ; s.applied < len(s.changes); s.applied++ {
-			unchanged = min(unchanged, s.changes[s.applied].round.number)
+		for ; s.applied < len(s.undoLog); s.applied++ {
+			unchanged = min(unchanged, s.undoLog[s.applied].round.number)
 		}
 	}
 	// The verdict on a response arrives after the events, and may add a band.
@@ -96,8 +96,8 @@ func (s *Story) ContinuesAfter(event int) bool { return len(s.roundsAcross(event
 
 // roundsAcross returns the rounds that began before an event, and have advanced since.
 func (s *Story) roundsAcross(event int) (across []*round) {
-	for i := s.applied - 1; i >= 0 && s.changes[i].event >= event; i-- {
-		r, before := s.changes[i].round, &s.changes[i].other
+	for i := s.applied - 1; i >= 0 && s.undoLog[i].event >= event; i-- {
+		r, before := s.undoLog[i].round, &s.undoLog[i].other
 		if r.first < event && !r.isHidden && r.hasAdvancedFrom(before) {
 			across = append(across, r)
 		}
@@ -110,8 +110,8 @@ func (s *Story) roundsAcross(event int) (across []*round) {
 func (r *round) hasAdvancedFrom(before *facts) bool {
 	hasNewParticipants := r.nodes != before.nodes || r.supporters != before.supporters || r.refusers != before.refusers
 	isRequest := r.kind == Read || r.kind == Request
-	hasSucceeded := r.isSolid != before.isSolid && !isRequest
-	return hasNewParticipants || hasSucceeded || r.isKnown != before.isKnown
+	isNewSuccess := r.hasSucceeded != before.hasSucceeded && !isRequest
+	return hasNewParticipants || isNewSuccess || r.isKnown != before.isKnown
 }
 
 // Len returns the number of lines. It can shrink as the run goes on, when a round turns out to be a repetition.
@@ -127,7 +127,7 @@ func (s *Story) Line(i int) Line {
 	l := Line{
 		Kind: r.kind, First: g.first.first, Last: g.lastEvent, Rounds: g.size,
 		Owner: r.owner, Nodes: r.marks(), Refusers: r.refusers.Minus(r.marks()), Reporters: r.reporters,
-		IsSolid: r.isSolid, IsUnfinished: r.isOpen, IsFailure: s.patternOf(r) == failure,
+		IsSolid: r.hasSucceeded, IsUnfinished: r.isOpen, IsFailure: s.patternOf(r) == failure,
 	}
 
 	switch r.kind {
@@ -166,9 +166,9 @@ func (s *Story) Line(i int) Line {
 // factsAtCut returns what was true of a round before the event given to Cut.
 func (s *Story) factsAtCut(r *round) *facts {
 	then := &r.facts
-	for i := s.applied - 1; i >= 0 && s.changes[i].event >= s.cut; i-- {
-		if s.changes[i].round == r {
-			then = &s.changes[i].other
+	for i := s.applied - 1; i >= 0 && s.undoLog[i].event >= s.cut; i-- {
+		if s.undoLog[i].round == r {
+			then = &s.undoLog[i].other
 		}
 	}
 	return then
@@ -177,7 +177,7 @@ func (s *Story) factsAtCut(r *round) *facts {
 // name describes a group without a count or a verdict.
 func (s *Story) name(g group) description {
 	undecided := *g.last
-	undecided.isSolid, undecided.isOpen = false, true
+	undecided.hasSucceeded, undecided.isOpen = false, true
 	g.last = &undecided
 	p := s.describe(&g)
 	return description{head: p.head, briefHead: p.briefHead, result: s.run.Lang.Get("round.continues")}
@@ -277,7 +277,7 @@ func (g *group) canSummarize(r *round) bool {
 
 // isAttempt reports whether a round counts in group.attempts. A successful phase 1 is counted with its phase 2.
 func (r *round) isAttempt() bool {
-	return (r.kind != Election || !r.isSolid) && !r.isGivenUp()
+	return (r.kind != Election || !r.hasSucceeded) && !r.isGivenUp()
 }
 
 // isGivenUp reports whether a round is only a request that its client has given up.
@@ -299,7 +299,7 @@ func (s *Story) continuesBatch(previous, r *round) bool {
 func haveSameFate(a, b *round) bool {
 	isSameLeadership := a.owner == b.owner && a.term == b.term && a.voters == b.voters
 	isSameReach := a.nodes == b.nodes && a.hadIt == b.hadIt && a.isCutOff == b.isCutOff
-	isSameOutcome := a.isSolid == b.isSolid && a.isKnown == b.isKnown && a.isOpen == b.isOpen
+	isSameOutcome := a.hasSucceeded == b.hasSucceeded && a.isKnown == b.isKnown && a.isOpen == b.isOpen
 	return isSameLeadership && isSameReach && isSameOutcome
 }
 
@@ -321,9 +321,9 @@ func (s *Story) patternOf(r *round) pattern {
 	case r.isOpen || hasNoOutcome:
 	case r.isGivenUp():
 		return failure
-	case r.kind == Election && r.isSolid:
+	case r.kind == Election && r.hasSucceeded:
 		return r.sequel
-	case r.isSolid:
+	case r.hasSucceeded:
 		decidesRequest := r.isKnown && r.cell.Client.IsClient() && r.hadIt.Len() == 0
 		if r.kind == Read || decidesRequest {
 			return success
