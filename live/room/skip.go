@@ -52,31 +52,45 @@ func (r *Room) planSkip() {
 		return
 	}
 
-	end := now
+	quietEnd := now
 	if r.world.InFlightCount() == 0 {
-		end, _ = r.world.NextStepTime()
+		quietEnd, _ = r.world.NextStepTime()
 	}
-	if r.lesson == "" && r.restsUntil(end) {
+	if r.lesson == "" && r.restsUntil(quietEnd) {
 		return
 	}
 
-	if toBeats && now >= r.skip.nextSearch && r.world.HeldBytes() <= searchBytesMax {
-		var beat consensus.Time
-		beat, r.skip.nextSearch = r.findNextBeat()
-		end = max(end, beat)
-	}
-	end = r.clampToQuestion(end)
-
-	factor := max(1, float64(end-now)/float64(r.virtualSpan(classSkipTime)))
-	takes := RealTime(float64(classSkipTime)*(1+math.Log(factor))) - lingerTime
-	end -= r.virtualSpan(lingerTime)
 	if toBeats {
-		takes = min(skipTimeMin+skipSlowdown*RealTime(end-now), skipTimeMax)
+		r.skipToBeat(quietEnd)
+	} else {
+		r.skipToStep(quietEnd)
 	}
+}
 
-	if end-now > r.virtualSpan(takes) {
-		r.skip.until = end
-		r.skip.pace = uint64(float64(end-now) * float64(Second) / float64(takes))
+// skipToStep skips to shortly before the World's next step, as in a class.
+func (r *Room) skipToStep(nextStep consensus.Time) {
+	end := r.clampToQuestion(nextStep)
+	factor := max(1, float64(end-r.world.Now())/float64(r.virtualSpan(classSkipTime)))
+	takes := RealTime(float64(classSkipTime) * (1 + math.Log(factor)))
+	r.startSkip(end-r.virtualSpan(lingerTime), takes-lingerTime)
+}
+
+// skipToBeat skips to shortly before the next beat, or before quietEnd if none is found.
+func (r *Room) skipToBeat(quietEnd consensus.Time) {
+	now := r.world.Now()
+	var beat consensus.Time
+	if now >= r.skip.nextSearch && r.world.HeldBytes() <= searchBytesMax {
+		beat, r.skip.nextSearch = r.findNextBeat()
+	}
+	until := r.clampToQuestion(max(quietEnd, beat)) - r.virtualSpan(lingerTime)
+	r.startSkip(until, min(skipTimeMin+skipSlowdown*RealTime(until-now), skipTimeMax))
+}
+
+// startSkip makes the room reach a virtual time within a span of real time, unless its usual pace is faster.
+func (r *Room) startSkip(until consensus.Time, takes RealTime) {
+	if span := until - r.world.Now(); span > r.virtualSpan(takes) {
+		r.skip.until = until
+		r.skip.pace = uint64(float64(span) * float64(Second) / float64(takes))
 	}
 }
 
