@@ -165,11 +165,11 @@ export class Room extends DurableObject {
     #create({id, maker, site, token, script}) {
         try {
             const go = rules();
-            const handle = go.call("create", Date.now(), ...go.put(id, maker, script, token));
+            const handle = go.call("createRoom", Date.now(), ...go.put(id, maker, script, token));
             if (!handle) return new Response(go.text(), {status: 422});
             this.#go = go;
             this.#handle = handle;
-            go.call("about", handle);
+            go.call("describeRoom", handle);
             this.ctx.storage.kv.put("id", id);
             this.ctx.storage.kv.put("maker", maker);
             this.ctx.storage.kv.put("site", site);
@@ -198,7 +198,7 @@ export class Room extends DurableObject {
     #callRules(callback, socket) {
         let refusal;
         try {
-            if (this.#go !== rules() || !this.#go.call("has", this.#handle)) refusal = this.#restore();
+            if (this.#go !== rules() || !this.#go.call("hasRoom", this.#handle)) refusal = this.#restore();
             if (refusal === undefined) {
                 callback(this.#go);
                 return this.#flush(socket);
@@ -237,12 +237,13 @@ export class Room extends DurableObject {
         const rest = Array.from({length: parts - 1}, (_, i) => kv.get(`record${i + 1}`));
         const [idSize, makerSize, ...partSizes] = go.put(id, kv.get("maker"), first, ...rest);
         const recordSize = partSizes.reduce((sum, size) => sum + size);
-        const handle = go.call("restore", Date.now(), saved, idSize, makerSize, recordSize);
+        const handle = go.call("restoreRoom", Date.now(), saved, idSize, makerSize, recordSize);
         if (handle === -Closure.otherVersion) console.error(`room ${id.slice(0, 6)} cannot be restored: ${go.text()}`);
         if (handle < 0) return -handle;
 
         const replayError = go.text();
-        if (replayError) console.warn(`room ${id.slice(0, 6)} cannot replay its run, which begins again: ${replayError}`);
+        if (replayError)
+            console.warn(`room ${id.slice(0, 6)} cannot replay its run, which begins again: ${replayError}`);
 
         this.#go = go;
         this.#handle = handle;
@@ -280,7 +281,7 @@ export class Room extends DurableObject {
         if (checksAll) this.#pollAt = Infinity;
         const touched = new Set(checksAll ? this.#sockets.keys() : source.deserializeAttachment()?.slice(0, 1));
         for (let more = true; more; ) {
-            if (go.call("unsaved", handle)) this.#store(go.bytes());
+            if (go.call("prepareSending", handle)) this.#store(go.bytes());
             more = this.#sendOuts(touched);
             if (this.#checkQueues(touched)) more = true;
         }
@@ -296,7 +297,7 @@ export class Room extends DurableObject {
         const go = this.#go;
         for (const number of numbers) {
             const socket = this.#sockets.get(number);
-            if (socket && go.call("attachment", this.#handle, number))
+            if (socket && go.call("outputAttachment", this.#handle, number))
                 socket.serializeAttachment([number, new Uint8Array(go.bytes())]);
         }
     }
@@ -330,7 +331,7 @@ export class Room extends DurableObject {
     // #reportLastPing tells Go when the runtime last answered a ping of a socket.
     #reportLastPing(socket, number) {
         const last = this.ctx.getWebSocketAutoResponseTimestamp(socket);
-        if (last) this.#go.call("pinged", this.#handle, Date.now(), number, last.getTime());
+        if (last) this.#go.call("onPing", this.#handle, Date.now(), number, last.getTime());
     }
 
     // #checkQueues reports the unsent bytes of some sockets to Go. It returns whether Go may have new frames to send.
@@ -344,7 +345,7 @@ export class Room extends DurableObject {
             if (socket?.readyState !== WebSocket.OPEN) continue;
             const waiting = socket.bufferedAmount,
                 drains = this.#draining.has(number);
-            if (drains && waiting <= lowWater && go.call("drained", handle, now, number)) {
+            if (drains && waiting <= lowWater && go.call("onDrained", handle, now, number)) {
                 this.#draining.delete(number);
                 hasWork = true;
             } else if (!go.call("checkQueue", handle, now, number, waiting, 0)) {
@@ -359,7 +360,7 @@ export class Room extends DurableObject {
     // #store writes a record, in parts if it is large.
     #store(record) {
         const kv = this.ctx.storage.kv;
-        this.#go.call("about", this.#handle); // an owner may have loaded another run
+        this.#go.call("describeRoom", this.#handle); // an owner may have loaded another run
         const about = this.#go.text();
         if (about !== kv.get("about")) kv.put("about", about);
         this.#go.call("shortCode", this.#handle, false);
@@ -379,7 +380,7 @@ export class Room extends DurableObject {
     #scheduleTick() {
         const go = this.#go,
             now = Date.now();
-        const at = go.call("next", this.#handle);
+        const at = go.call("nextTickMs", this.#handle);
         let after = Math.max(0, Math.min(this.#pollAt, at < 0 ? Infinity : at) - now);
         if (after >= timerMaxMs && now < this.#nextRestAt) after = this.#nextRestAt - now;
         clearTimeout(this.#timer);
@@ -400,7 +401,7 @@ export class Room extends DurableObject {
 
     // #remove deletes a room that is over.
     #remove() {
-        this.#go.call("forget", this.#handle);
+        this.#go.call("dropRoom", this.#handle);
         this.#closeAll(Closure.noRoom);
         this.ctx.storage.deleteAlarm();
         this.ctx.storage.deleteAll();

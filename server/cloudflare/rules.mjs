@@ -20,7 +20,16 @@ export const Closure = {
 };
 
 // The indexes of the array output in room/main.go, and its length.
-const Output = {bytes: 0, length: 1, peer: 2, reportDrained: 3, queryPing: 4, close: 5, reason: 6, reasonLength: 7};
+const Output = {
+    address: 0,
+    length: 1,
+    peer: 2,
+    reportDrained: 3,
+    queryPing: 4,
+    closeCode: 5,
+    reasonAddress: 6,
+    reasonLength: 7,
+};
 const outputSize = 8;
 
 // messageMax is the largest size of a message in bytes: frame.TabSizeMax.
@@ -59,7 +68,7 @@ class Rules {
         const instance = new WebAssembly.Instance(module, {wasi_snapshot_preview1: wasi(() => this.#go.memory.buffer)});
         this.#go = instance.exports;
         this.call("_initialize");
-        this.#outputAddress = this.call("result");
+        this.#outputAddress = this.call("addressOfOutput");
     }
 
     // call calls a function of Go. It throws a Trap if the instance ends.
@@ -77,7 +86,7 @@ class Rules {
     put(...parts) {
         const encoded = parts.map((p) => (typeof p === "string" ? new TextEncoder().encode(p) : p));
         const size = encoded.reduce((n, b) => n + b.byteLength, 0);
-        let at = this.call("input", size);
+        let at = this.call("reserveInput", size);
         const memory = new Uint8Array(this.#go.memory.buffer);
         for (const b of encoded) {
             memory.set(b, at);
@@ -99,7 +108,7 @@ class Rules {
 
     // bytes returns the bytes that the last call has output.
     bytes() {
-        return this.#bytes(Output.bytes, Output.length);
+        return this.#bytes(Output.address, Output.length);
     }
 
     // text returns the output of the last call as a string.
@@ -109,7 +118,10 @@ class Rules {
 
     // #closeFrame returns the close code and the reason that the last call has output.
     #closeFrame() {
-        return [this.#number(Output.close), new TextDecoder().decode(this.#bytes(Output.reason, Output.reasonLength))];
+        return [
+            this.#number(Output.closeCode),
+            new TextDecoder().decode(this.#bytes(Output.reasonAddress, Output.reasonLength)),
+        ];
     }
 
     // nextOut returns the next room.Out of a room, or null if there is none.
@@ -126,7 +138,7 @@ class Rules {
 
     // visitorOf returns a name for the visitor who sent a request: an IPv4 address, or an IPv6 /56 network.
     visitorOf(request) {
-        this.call("visitor", ...this.put(addressOf(request)));
+        this.call("outputClient", ...this.put(addressOf(request)));
         return this.text();
     }
 
@@ -140,7 +152,7 @@ class Rules {
 
     // closure returns the close code and the reason for a value of Closure.
     closure(why) {
-        this.call("closure", why);
+        this.call("outputClosure", why);
         return this.#closeFrame();
     }
 }

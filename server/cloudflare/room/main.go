@@ -6,7 +6,7 @@
 //
 // # Calls
 //
-// JavaScript calls each function by the name in its go:wasmexport line, and can pass only numbers. A room is identified
+// JavaScript calls each function by its name in Go, and can pass only numbers. A room is identified
 // by its handle, and a connection by its peer number. Times are milliseconds since 1970. JavaScript writes strings to the
 // address that reserveInput returns, one after the other, and passes their lengths. A function that "outputs" something
 // writes it to the array output, see addressOfOutput. The output is valid until the next call.
@@ -80,7 +80,7 @@ const inputBytesMin = frame.TabSizeMax + 1
 
 // reserveInput makes the input buffer large enough for size bytes, and returns its address.
 //
-//go:wasmexport input
+//go:wasmexport reserveInput
 func reserveInput(size int32) uint32 {
 	switch {
 	case int(size) > len(inputBuffer):
@@ -93,7 +93,7 @@ func reserveInput(size int32) uint32 {
 
 // addressOfOutput returns the address of the array output.
 //
-//go:wasmexport result
+//go:wasmexport addressOfOutput
 func addressOfOutput() uint32 { return uint32(uintptr(unsafe.Pointer(&output))) }
 
 func addressOf(b []byte) uint32 { return uint32(uintptr(unsafe.Pointer(unsafe.SliceData(b)))) }
@@ -134,7 +134,7 @@ func (r *hostedRoom) config() room.Config {
 // createRoom makes a room. The input is its ID, its creator's address, its script and its owner's key. It returns the
 // handle, or 0 with the error as the output.
 //
-//go:wasmexport create
+//go:wasmexport createRoom
 func createRoom(nowMs float64, idSize, creatorSize, scriptSize, keySize int32) int32 {
 	in := inputStrings(idSize, creatorSize, scriptSize, keySize)
 	id := in[0]
@@ -156,7 +156,7 @@ func createRoom(nowMs float64, idSize, creatorSize, scriptSize, keySize int32) i
 // negated index of one of the closures. With closureOtherVersion, the output is the error. With a handle, it is why the
 // run had to begin again, or empty if the run was replayed.
 //
-//go:wasmexport restore
+//go:wasmexport restoreRoom
 func restoreRoom(nowMs, storedAtMs float64, idSize, creatorSize, recordSize int32) int32 {
 	in := inputStrings(idSize, creatorSize, recordSize)
 	id := in[0]
@@ -201,12 +201,12 @@ func restoreRoom(nowMs, storedAtMs float64, idSize, creatorSize, recordSize int3
 
 // dropRoom removes a room from memory, if it is there.
 //
-//go:wasmexport forget
+//go:wasmexport dropRoom
 func dropRoom(handle int32) { delete(roomByHandle, handle) }
 
 // hasRoom reports whether a room is still in memory.
 //
-//go:wasmexport has
+//go:wasmexport hasRoom
 func hasRoom(handle int32) bool { return roomByHandle[handle] != nil }
 
 // The results of checkSocket. worker.mjs has the same numbers.
@@ -234,14 +234,14 @@ func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
 
 // outputClient outputs a name for the client whose address is the input. All addresses of one client have the same name.
 //
-//go:wasmexport visitor
+//go:wasmexport outputClient
 func outputClient(addressSize int32) {
 	setOutput(strconv.AppendUint(nil, uint64(limit.ClientOf(inputStrings(addressSize)[0])), 36))
 }
 
 // describeRoom outputs the engine of a room, its number of nodes and its title, one on each line.
 //
-//go:wasmexport about
+//go:wasmexport describeRoom
 func describeRoom(handle int32) {
 	a := roomByHandle[handle].About()
 	setOutput([]byte(a.Engine + "\n" + strconv.Itoa(a.Nodes) + "\n" + a.Title))
@@ -275,7 +275,7 @@ func reattach(handle int32, nowMs float64, peer uint32, size int32) bool {
 
 // outputAttachment outputs the attachment of a connection, and reports whether it has changed.
 //
-//go:wasmexport attachment
+//go:wasmexport outputAttachment
 func outputAttachment(handle int32, peer uint32) bool {
 	b := roomByHandle[handle].Attachment(room.Peer(peer))
 	setOutput(b)
@@ -299,7 +299,7 @@ func receive(handle int32, nowMs float64, peer uint32, size int32) {
 
 // onPing is called with the time of the last ping of a connection.
 //
-//go:wasmexport pinged
+//go:wasmexport onPing
 func onPing(handle int32, nowMs float64, peer uint32, lastPingMs float64) {
 	roomByHandle[handle].Pinged(toRealTime(nowMs), room.Peer(peer), toRealTime(lastPingMs))
 }
@@ -353,7 +353,7 @@ func closeConn(r *hostedRoom, nowMs float64, peer uint32, c *room.Closure) {
 // onDrained is called when a piece was written to a connection. If the next piece has to wait, it
 // returns false and has to be called again.
 //
-//go:wasmexport drained
+//go:wasmexport onDrained
 func onDrained(handle int32, nowMs float64, peer uint32) bool {
 	r := roomByHandle[handle]
 	if r.chargeCreator(toRealTime(nowMs)) > debtMax {
@@ -378,7 +378,7 @@ func tick(handle int32, nowMs float64) { roomByHandle[handle].Tick(toRealTime(no
 
 // nextTickMs returns when tick is to be called, or -1 if no tick is due.
 //
-//go:wasmexport next
+//go:wasmexport nextTickMs
 func nextTickMs(handle int32) float64 {
 	t, due := roomByHandle[handle].NextTickTime()
 	if !due {
@@ -390,7 +390,7 @@ func nextTickMs(handle int32) float64 {
 // prepareSending queues the room's outgoing frames for nextOut, and outputs the room's record, which has to be stored
 // before they are sent. It returns false if there is nothing to store.
 //
-//go:wasmexport unsaved
+//go:wasmexport prepareSending
 func prepareSending(handle int32) bool {
 	r := roomByHandle[handle]
 	record := r.TakeUnsavedRecord()
@@ -484,5 +484,5 @@ var closures = [...]*room.Closure{
 
 // outputClosure outputs the code and the reason of one of the closures.
 //
-//go:wasmexport closure
+//go:wasmexport outputClosure
 func outputClosure(index int32) { setOutputClosure(closures[index]) }
