@@ -14,7 +14,7 @@ jobs:
       matrix:
         target: [test, test-extended, lint, vulncheck]
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 75 # without a cache, test-extended needs about 45 minutes of CPU time
     # Debian has the browsers as packages. Chromium needs more shared memory than containers have by default,
     # and --init reaps the processes that browsers leave behind.
     container:
