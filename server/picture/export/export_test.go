@@ -121,9 +121,13 @@ func TestEveryStillOfTheFlowShowsTheSameRange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []struct{ from, until, want string }{
-		{"", "", "crashes pauses starts"}, {"4ms", "", "crashes pauses"}, {"", "2ms", "pauses"}, {"2ms", "4ms", "crashes"},
+	for _, c := range []struct{ from, until, still, figure string }{
+		{"", "", "crashes pauses starts", "crashes pauses starts"},
+		{"4ms", "", "crashes pauses", "crashes pauses starts"},
+		{"", "2ms", "pauses", "pauses"},
+		{"2ms", "4ms", "crashes", "crashes pauses"},
 	} {
+		want := c.still
 		check := func(svg []byte, err error) {
 			t.Helper()
 			var shown []string
@@ -132,13 +136,16 @@ func TestEveryStillOfTheFlowShowsTheSameRange(t *testing.T) {
 					shown = append(shown, label)
 				}
 			}
-			if got := strings.Join(shown, " "); err != nil || got != c.want {
+			if got := strings.Join(shown, " "); err != nil || got != want {
 				t.Errorf("%+v shows %q, %v", c, got, err)
 			}
 		}
 		for _, width := range []int{0, 640} {
 			check(Make(t.Context(), &script, 6*ms, Options{Format: "svg", View: "flow", From: c.from, Until: c.until, Width: width}))
 			options := poster.Options{View: "flow", Moment: c.from, Until: c.until, RunEnd: 6 * ms, Width: width}
+			if width > 0 { // the poster of a figure is its last frame
+				want = c.figure
+			}
 			check(poster.Draw(t.Context(), &script, options, poster.ServerBudget))
 		}
 	}

@@ -81,7 +81,7 @@ func TestReasonForSeveralLossesIsPlural(t *testing.T) {
 		language, want string
 	}{
 		{dropped, "en", "are lost: they were dropped."},
-		{dropped, "zh", "它们被手动丢弃了"},
+		{dropped, "zh", "它们被丢弃了"},
 		{lost, "en", "are lost: the network lost them."},
 		{lost, "zh", "网络把它们弄丢了"},
 	} {
