@@ -21,14 +21,18 @@ function newEngine(role) {
     // device would fall ever further behind a room. A message to ourselves queues up behind the frames that are waiting.
     const turn = new MessageChannel();
     turn.port1.onmessage = deliverWaiting;
+    let isScheduled = false;
 
     function deliver(item) {
-        if (waiting.push(item) === 1) {
+        waiting.push(item);
+        if (!isScheduled) {
+            isScheduled = true;
             turn.port2.postMessage(0);
         }
     }
 
     function deliverWaiting() {
+        isScheduled = false;
         while (listener && waiting.length > 0) {
             const item = waiting.shift();
             if (Array.isArray(item)) {

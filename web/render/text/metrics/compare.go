@@ -106,9 +106,10 @@ func (m *Metrics) elections() int64 {
 	return int64(m.Elections)
 }
 
-// outage returns the longest outage, or -1 before the first fault. Until then, clients wait only as long as they always do.
+// outage returns the longest outage, or -1 if nothing has failed: no fault has happened, and no client has given up, as
+// one may on a lossy network.
 func (m *Metrics) outage() int64 {
-	if m.FaultAt < 0 {
+	if m.FaultAt < 0 && m.GivenUp == 0 {
 		return -1
 	}
 	return int64(m.LongestOutage)
