@@ -176,6 +176,7 @@ func TestAFigureEndsWithItsStory(t *testing.T) {
 		{string(story) + "at 600ms crash n2\n", "", "end 1.6s"},
 		{"for 3s\n" + string(story), "", "end 3s"},
 		{"at 600ms crash n2\n", "", "end 10s"},
+		{parley(string(story), "run", "-format", "link", "-").stdout, "", "end 10s"}, // a recording stays as it is
 	} {
 		dir := t.TempDir()
 		made := parley(c.script, "export", "-format", "html", "-dir", dir, "-until", c.until, "-")

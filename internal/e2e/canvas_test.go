@@ -37,7 +37,7 @@ func TestExtendedCanvasWorker(t *testing.T) {
 		// These have no canvas, but edges between two pixels, which browsers round differently.
 		Eval[bool](p, `(() => {
 			const sheet = new CSSStyleSheet();
-			sheet.replaceSync("button, input, .top, .transport { visibility: hidden !important }");
+			sheet.replaceSync("button, input, select, .top, .transport { visibility: hidden !important }");
 			document.adoptedStyleSheets.push(sheet);
 			return true;
 		})()`)

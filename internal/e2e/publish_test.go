@@ -55,8 +55,8 @@ func TestExtendedFigureOutlivesItsLocalServer(t *testing.T) {
 
 	local := Serve(t)
 	author := New(t, local)
-	author.Go("/#" + code + "&t=540ms") // with a moment, it opens in the playground and not as a story
-	author.WaitFor(tick)
+	author.Go("/#" + code + "&t=540ms")             // with a moment, it opens in the playground and not as a story
+	author.Wait(find("window", tick) + " !== null") // the warning about the rule leaves it no room
 	author.share()
 	author.Click("#draft")
 	author.WaitFor("#draft-preview iframe.ready")

@@ -62,7 +62,7 @@ func TestExtendedFigureOpensThePlaygroundAtItsMoment(t *testing.T) {
 		p.Wait(`document.getElementById("crash").shadowRoot`)
 		p.send("crash", `{type: "seek", to: "`+ms+`ms"}`)
 		p.Wait(heard("crash", "time") + `.at(-1)?.t === ` + ms + `e6`)
-		address = Eval[string](p, inFigure("crash", `(a => (a.dispatchEvent(new Event("pointerdown")), a.href))(root.querySelector("#open"))`))
+		address = Eval[string](p, inFigure("crash", `(a => (a.dispatchEvent(new PointerEvent("pointerdown")), a.href))(root.querySelector("#open"))`))
 	}
 	p.visit(address)
 	p.Wait(ready)
@@ -76,7 +76,9 @@ func TestExtendedWaitingFramesAreHandledInOneTask(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
-	p.before(`window.Worker = class extends Worker { constructor(...args) { super(...args); window.firstWorker ??= this } }`)
+	p.before(`window.Worker = class extends Worker {
+		postMessage(message, transfer) { if (message.role === "engine") window.engineWorker ??= this; super.postMessage(message, transfer) }
+	}`)
 	p.Go("/#s=raft-leader-crash")
 	p.Wait(ready)
 
@@ -85,7 +87,7 @@ func TestExtendedWaitingFramesAreHandledInOneTask(t *testing.T) {
 		let count = 0;
 		parley.engines[0].listen({frame() { count++ || queueMicrotask(() => { batches.push(count); count = 0 }) }});
 		window.backlog = new MessageChannel();
-		backlog.port1.onmessage = ({data}) => firstWorker.dispatchEvent(new MessageEvent("message", {data}));
+		backlog.port1.onmessage = ({data}) => engineWorker.dispatchEvent(new MessageEvent("message", {data}));
 		true`)
 	for range 2 {
 		Eval[bool](p, `batches.length = 0; for (let i = 0; i < 100; i++) backlog.port2.postMessage(new ArrayBuffer(1)); true`)
