@@ -108,7 +108,7 @@ func TestExtendedDraft(t *testing.T) {
 	}
 
 	for _, c := range []struct{ file, old, mistake, wantMistake, edit, path string }{
-		{"web/static/page.css", "", "@import \"none.css\";\n", "web/static/page.css:1:", ".edited{color:red}", "/assets/page" + hash + "css"},
+		{"web/static/layout/grid.css", "", "@import \"none.css\";\n", "web/static/layout/grid.css:1:", ".edited{color:red}", "/assets/page" + hash + "css"},
 		{"web/static/learn.js", "", "\nlet = ;", "web/static/learn.js:2:", `console.log("edited");`, "/assets/learn" + hash + "js"},
 		{"content/lessons/leader-crash/en.txt", "title: ", "\nunknown: ", "leader-crash/en.txt:2:", "title: edited ", "/learn/leader-crash"},
 	} {
