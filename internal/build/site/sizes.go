@@ -12,7 +12,7 @@ import (
 // the first download; what few visitors need belongs in tools.wasm.
 var sizeBudgets = map[string]int{
 	"app.wasm":   2_600_000,
-	"tools.wasm": 2_415_000, // only for testing, exports, grading, experiments and rooms without a relay
+	"tools.wasm": 2_400_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
 // fileBytesMax is Cloudflare's limit for one uncompressed file, on Workers and on Pages.
