@@ -75,7 +75,7 @@ func (e *ClientEnd) Call(method string, args, reply any) bool {
 			return false
 		}
 	}
-	decode(message, reply)
+	decodeReply(message, reply)
 	return true
 }
 
@@ -161,6 +161,30 @@ func decode(message []byte, target any) {
 			v.SetZero() // as gob does; solutions recognize heartbeats by Entries == nil
 		}
 	})
+}
+
+// decodeReply decodes into the caller's reply as the lab does. Gob sends no zero fields, so a reused reply keeps its old
+// values in them. JSON would overwrite those, and hide the mistake.
+func decodeReply(message []byte, reply any) {
+	old := reflect.ValueOf(reply)
+	for old.Kind() == reflect.Pointer {
+		old = old.Elem()
+	}
+	if !old.IsValid() || old.IsZero() { // there is nothing to keep, and gob is slow
+		decode(message, reply)
+		return
+	}
+
+	received := reflect.New(old.Type()).Interface()
+	decode(message, received)
+
+	var b bytes.Buffer
+	if err := gob.NewEncoder(&b).Encode(received); err != nil {
+		fail("cannot encode a reply of type %T: %v", reply, err)
+	}
+	if err := gob.NewDecoder(&b).Decode(reply); err != nil {
+		fail("cannot decode a message into %T: %v", reply, err)
+	}
 }
 
 // walk visits a value and its exported parts.
