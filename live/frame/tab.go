@@ -24,6 +24,9 @@ const (
 	CloseHostGone     = 4016 // the worker that hosted a local room is gone
 )
 
+// ReconnectMillis is how long a tab that has hung up may take to reconnect before its nodes crash.
+const ReconnectMillis = 3_000
+
 // LocalRoomPrefix begins the ID of a local room: one that a browser hosts for its own tabs, without a relay.
 const LocalRoomPrefix = "local-"
 

@@ -16,7 +16,7 @@ const catchUpInputOverhead = 64
 func (r *Room) keepsAllInputs() bool { return r.handsOver || r.inLesson() }
 
 // catchUp sends a tab the work that it has missed since its engine's last input (tabPlace). It reports whether the
-// tab can continue from there.
+// tab can continue from there. The seat keeps the inputs until the tab's next effects show that they have arrived.
 func (r *Room) catchUp(c *conn, s *seat, tabPlace frame.Place) bool {
 	missing, ok := r.missedInputs(s, tabPlace)
 	if !ok {
@@ -28,9 +28,6 @@ func (r *Room) catchUp(c *conn, s *seat, tabPlace frame.Place) bool {
 	s.tabBehind = false
 	s.workerInstance = c.workerInstance
 	r.dirty = true
-	if !r.keepsAllInputs() {
-		s.catchUpInputs, s.catchUpBytes = nil, 0
-	}
 	return true
 }
 

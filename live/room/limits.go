@@ -65,7 +65,8 @@ type Limits struct {
 	// PingInterval is how often a tab is asked to send a ping, at most frame.PingMillisMax. A tab that was silent
 	// for SilenceTimeout, which is longer than two intervals, is disconnected.
 	PingInterval, SilenceTimeout RealTime
-	// ReconnectTimeout is how long a tab that has hung up may take to reconnect. Then its nodes crash.
+	// ReconnectTimeout is how long a tab that has hung up may take to reconnect. Then its nodes crash. Tabs count on
+	// at least frame.ReconnectMillis.
 	ReconnectTimeout RealTime
 	// ProbeTimeout is how long a tab has to reply when a second tab connects with its token.
 	ProbeTimeout RealTime
@@ -105,7 +106,7 @@ func DefaultLimits() Limits {
 		FramesPerSecond: 50, BytesPerSecond: 64 << 10,
 		EffectsTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
 		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,
-		ReconnectTimeout: 3 * Second, SeatReservation: Minute, KnockTimeout: 5 * Minute,
+		ReconnectTimeout: frame.ReconnectMillis * Millisecond, SeatReservation: Minute, KnockTimeout: 5 * Minute,
 		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, HorizonLead: Second,
 	}
 }

@@ -18,13 +18,15 @@ import (
 // pages are real tabs of package tab in a room. Their network loses connections.
 type pages struct {
 	*lab
-	list []*page
+	list          []*page
+	isUnreachable bool // no new connection reaches the room
 }
 
 type page struct {
 	all    *pages
 	tab    *browser.Tab
 	token  string
+	member uint32
 	peer   Peer
 	socket uint32
 	open   bool
@@ -32,6 +34,8 @@ type page struct {
 	alarm  RealTime // 0: none
 	queue  []func()
 	send   [][]byte
+
+	afterFrame func() // called when a frame has arrived, in either direction; may be nil
 
 	log  trace.Log
 	room frame.Room
@@ -42,7 +46,9 @@ type page struct {
 func (p *page) Connect(socket uint32, _ string) {
 	p.socket = socket
 	p.queue = append(p.queue, func() {
-		if socket == p.socket {
+		if p.all.isUnreachable {
+			p.tab.SocketClosed(socket, 1006, "")
+		} else if socket == p.socket {
 			p.all.peers++
 			p.peer, p.open, p.dead, p.send = p.all.peers, true, false, nil
 			p.all.lab.room.Connect(p.all.now, p.peer, 0)
@@ -72,7 +78,7 @@ func (p *page) Close(code int)     { p.gone(EndingOf(code)) }
 func (p *page) shown(f frame.Frame, _ []byte) {
 	switch f := f.(type) {
 	case frame.Joined:
-		p.token = f.Token
+		p.token, p.member = f.Token, f.Member
 	case frame.Room:
 		p.room = f
 	case frame.Opened:
@@ -159,6 +165,9 @@ func (a *pages) pump() {
 				}
 				if o.Frame != nil {
 					p.tab.ReceivedBinary(p.socket, bytes.Clone(o.Frame))
+					if p.afterFrame != nil {
+						p.afterFrame()
+					}
 				}
 				if o.ReportDrained {
 					peer := p.peer
@@ -189,6 +198,9 @@ func (a *pages) pump() {
 		b := p.send[0]
 		p.send = p.send[1:]
 		a.lab.room.Receive(a.now, p.peer, b)
+		if p.afterFrame != nil {
+			p.afterFrame()
+		}
 	}
 }
 

@@ -296,6 +296,8 @@ func (r *Room) completeWork(now RealTime) bool {
 	}
 	if r.keepsAllInputs() || (s.tabBehind && !s.engineLost) {
 		r.keepInput(s, r.currentWork)
+	} else {
+		s.catchUpInputs, s.catchUpBytes = nil, 0 // no tab needs them: one that has answered has all earlier inputs
 	}
 	fx, tabIsWrong := r.verifyEffects(s, t, hasEffects)
 	if tabIsWrong { // This comes first, because a step that halts the node makes the seat forget which tab ran it.

@@ -29,6 +29,8 @@ const (
 	backoffMillisMin = 500
 	// backoffMillisMax is the longest wait.
 	backoffMillisMax = 15_000
+	// nodeBackoffMillisMax is the longest wait of a tab that has a node. It leaves a third of the room's time for the handshake.
+	nodeBackoffMillisMax = frame.ReconnectMillis * 2 / 3
 	// pingMillisMax is the longest time between two pings, whatever the relay asks for. A ping that has no answer when the
 	// next one is due is how a tab notices that its network has died.
 	pingMillisMax = 2_000
@@ -122,13 +124,23 @@ const noReason = ""
 func (t *Tab) reconnectLater(why string) {
 	t.connState = connLost
 	t.refusePending()
+
+	// A tab with a node hurries however long an outage lasts, because the first tab to return starts the room's clock for all.
+	// But a relay that gives a reason is overloaded or failing, and more attempts would make that worse.
+	waitMax := backoffMillisMax
+	hasNode := t.holdsSeat || len(t.nodes) > 0
+	if hasNode && why == noReason {
+		waitMax = nodeBackoffMillisMax
+	}
+
 	wait := 0
 	if t.connectAttempts > 0 {
 		const doublingsMax = 8 // enough to reach backoffMillisMax, and too few to overflow
-		wait = min(backoffMillisMin<<min(t.connectAttempts-1, doublingsMax), backoffMillisMax)
+		wait = min(backoffMillisMin<<min(t.connectAttempts-1, doublingsMax), waitMax)
 		wait = wait/2 + int(t.platform.RandomBits()%uint64(wait/2+1))
 	}
 	t.connectAttempts++
+
 	t.reportConnState(frame.ConnStatus{State: frame.Lost, RetryMillis: uint32(wait), Why: truncateReason(why)})
 	t.platform.SetAlarm(wait)
 }

@@ -639,3 +639,34 @@ func TestNewTextsAndNewEventsArriveWithoutEachOther(t *testing.T) {
 		t.Errorf("Hello is %+v; the page has %d events and the texts %q", h, b.log.Len(), b.log.Texts())
 	}
 }
+
+// A room waits three seconds for a tab with a node, including the handshake. All other tabs spare the relay.
+func TestWhichTabsHurry(t *testing.T) {
+	seatOf := func(member uint32) frame.Room { return frame.Room{Seats: []frame.Seat{{Member: member}}} }
+	for name, c := range map[string]struct {
+		frames  []frame.Frame
+		code    int
+		hurries bool
+	}{
+		"a seat, but no engine yet": {[]frame.Frame{seatOf(2)}, 1006, true},
+		"the relay restarts":        {[]frame.Frame{seatOf(2)}, 1012, true},
+		"the relay is overloaded":   {[]frame.Frame{seatOf(2)}, 1013, false},
+		"the seat has moved on":     {[]frame.Frame{seatOf(2), seatOf(3)}, 1006, false},
+	} {
+		b := newBench(t)
+		b.enter()
+		for _, f := range c.frames {
+			b.say(f)
+		}
+
+		longest := 0
+		for range 30 {
+			b.shut(c.code, "a reason")
+			longest = max(longest, b.alarm)
+			b.tab.Wake()
+		}
+		if hurries := longest <= 2000; hurries != c.hurries || len(b.reports) > 0 {
+			t.Errorf("%s: the tab waits up to %d ms, and reports %q", name, longest, b.reports)
+		}
+	}
+}

@@ -1,6 +1,8 @@
 package tab
 
 import (
+	"slices"
+
 	"parley/consensus/sim/trace"
 	"parley/live/frame"
 )
@@ -54,6 +56,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 		t.position.actionCount++
 	case frame.Room:
 		t.runNumber = f.RunNumber
+		t.holdsSeat = slices.ContainsFunc(f.Seats, func(s frame.Seat) bool { return s.Member == t.memberNumber })
 	case frame.Acted, frame.Refused, frame.Past, frame.Questions, frame.OwnerKey:
 	default:
 		t.platform.Report("the relay sent a frame that it may not send")
@@ -66,6 +69,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 func (t *Tab) handleJoined(f frame.Joined) {
 	t.connState = connJoined
 	t.joinCommand.Token = f.Token
+	t.memberNumber = f.Member
 	t.startPings(f.PingMillis)
 	t.reportConnState(frame.ConnStatus{State: frame.Connected})
 }

@@ -17,7 +17,8 @@
 //
 // After a lost connection, the tab connects again: at once the first time, then after waits that
 // double. A part of each wait is random, so that not all tabs return at the same moment when a
-// relay restarts. Some close codes are final, because the next attempt would fail too. After a
+// relay restarts. A tab with a node keeps its waits below frame.ReconnectMillis, unless the relay has
+// turned it away. Some close codes are final, because the next attempt would fail too. After a
 // reconnect, the tab continues where it was. Its page gets each event exactly once, and the tab
 // compares its digest with that of each Head.
 //
@@ -82,6 +83,9 @@ type Tab struct {
 	connectAttempts int // since the last steady connection
 	pingTimer       pingTimer
 	pendingRequests []uint32 // request numbers of the page that have no answer yet
+
+	memberNumber uint32
+	holdsSeat    bool // according to the last frame.Room; the seat's node may be down, or still on its way to this tab
 
 	runAlgorithm *Algorithm // nil before frame.Opened, or if this tab lacks the algorithm of the run
 	runNumber    uint32
@@ -172,6 +176,7 @@ func (t *Tab) removePending(request uint32) {
 
 // forgetRoom drops everything that belongs to the last room.
 func (t *Tab) forgetRoom() {
+	t.holdsSeat = false
 	t.dropEngines()
 	t.runAlgorithm = nil
 	t.position = tracePosition{}
