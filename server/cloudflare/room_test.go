@@ -386,7 +386,8 @@ func resident(t *testing.T, l *Local) int {
 // TestExtendedConnectionsAreLimited opens connections until the client has to wait, and then one from somewhere else.
 func TestExtendedConnectionsAreLimited(t *testing.T) {
 	tier.Extended.Require(t)
-	l := start(t)
+	// A slow machine would not reach the real limit within a minute.
+	l := own(t, editedBuild(t, "wrangler.jsonc", `("SOCKET_LIMIT".*"limit": )\d+`, "${1}20"))
 	t.Parallel()
 	url := "ws" + strings.TrimPrefix(l.URL, "http") + "/rooms/" + room.NewID() + "/socket"
 	opened := func(client string) websocket.StatusCode {
@@ -398,11 +399,11 @@ func TestExtendedConnectionsAreLimited(t *testing.T) {
 		_, _, err = ws.Read(t.Context())
 		return websocket.CloseStatus(err)
 	}
-	// The limit is 600 in each minute of the clock. The first connections may fall into the end of a minute.
+	// The limit is 20 in each minute of the clock. The first connections may fall into the end of a minute.
 	for n := 1; ; n++ {
 		if code := opened("203.0.113.9"); code == websocket.StatusTryAgainLater {
 			break
-		} else if code != frame.CloseNoRoom || n > 3*600 {
+		} else if code != frame.CloseNoRoom || n > 3*20 {
 			t.Fatalf("connection %d was closed with %d", n, code)
 		}
 	}

@@ -68,4 +68,5 @@ const connectionBytesMax = 64 << 10
 const shortQueueBytes = 16 << 10
 
 // joinRate is how often a client may open a connection. The burst lets all their tabs reload at once, as in a classroom.
-func (l *Limits) joinRate() limit.Rate { return limit.PerSecond(5, 2*l.ConnsPerClient) }
+// The rate lets a full room keep reconnecting through a network that resets every connection.
+func (l *Limits) joinRate() limit.Rate { return limit.PerSecond(20, 3*l.ConnsPerClient) }
