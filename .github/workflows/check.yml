@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test, test-extended, lint, vulncheck]
+        target: [test, test-fresh, test-extended, lint, vulncheck]
     runs-on: ubuntu-latest
     timeout-minutes: 75 # without a cache, test-extended needs about 45 minutes of CPU time
     # Debian has the browsers as packages. Chromium needs more shared memory than containers have by default,
