@@ -197,8 +197,8 @@ func (o *exportOptions) snippetOf(figure *offline.Figure, name string) string {
 	stem := folder + "/" + name
 	embedding := snippet.Figure{
 		Site: folder, Title: figure.Title, Address: stem + ".html", Picture: stem + ".svg",
-		PhonePicture: strings.ReplaceAll(stem, " ", "%20") + phonePosterSuffix, // in srcset, a space ends the address
-		ID:           "figure-" + name,                                         // a heading with the same title gets the bare name
+		PhonePicture: stem + phonePosterSuffix,
+		ID:           "figure-" + name, // a heading with the same title gets the bare name
 		Attributes:   []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
 	}
 	if figure.Theme != "" { // otherwise the figure would follow the site's theme switcher

@@ -99,6 +99,7 @@ func TestLessonPages(t *testing.T) {
 		t.Errorf("the article with the exported lessons: %+v", r)
 	}
 	for says, args := range map[string][]string{
+		"parley export -format html /learn/%24%28id%29":    {"-format", "svg", "/embed?lesson=$(id)"},
 		"parley export -format html /learn/leader-crash/3": {"-format", "svg", "/embed?lesson=leader-crash/3"},
 		`unknown lesson "telepathy"`:                       {"/learn/telepathy"},
 		`unknown lesson "list"`:                            {"/learn/list"},
@@ -206,12 +207,13 @@ func TestAnEditedRecordingCanBeRecordedAgain(t *testing.T) {
 }
 
 func TestASnippetKeepsItsThemeAndItsTitle(t *testing.T) {
+	needSite(t)
 	script := filepath.Join(t.TempDir(), "run.script")
 	if err := os.WriteFile(script, []byte("title `x` [1](2)\nfor 1s\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	made := parley("", "export", "-format", "html", "-dir", t.TempDir(), "-theme", "dark", script)
-	for _, want := range []string{` theme="dark"`, `alt="&#96;x&#96; &#91;1](2)"`} {
+	for _, want := range []string{` theme="dark"`, `alt="&#96;x&#96; &#91;1&#93;(2)"`} {
 		if !strings.Contains(made.stdout, want) {
 			t.Errorf("the snippet lacks %s: %+v", want, made)
 		}

@@ -21,6 +21,7 @@ import (
 	"parley/consensus/sim/trace/journal"
 	"parley/consensus/spec"
 	"parley/server/links"
+	"parley/web/render/export/snippet"
 )
 
 // source is what a LINK|FILE on the command line holds: a recording or a script.
@@ -232,7 +233,8 @@ const linkCodeLengthMin = 16
 func (s *source) readLink(ctx context.Context, link string) (err error) {
 	s.isLink = true
 	if lesson, _ := article.ParseLesson(link); lesson != "" {
-		return fmt.Errorf("this is a lesson, not a run; save it as a page with `parley export -format html /learn/%s`", lesson)
+		return fmt.Errorf("this is a lesson, not a run; save it as a page with `parley export -format html /learn/%s`",
+			snippet.EscapeParameter(lesson))
 	}
 	if a, ok := article.ParseAddress(link); ok {
 		if s.look, err = links.ParseLook(a.Look); err != nil {

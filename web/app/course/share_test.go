@@ -84,3 +84,9 @@ func TestTheWalkthroughOfASearchIsShared(t *testing.T) {
 	_, link := sender.Share.Items()
 	pagetest.Expect(t, "a link from the playground has a step", strings.Contains(link, "step="), false)
 }
+
+func TestAStepOfASoundRunIsIgnored(t *testing.T) {
+	p := pagetest.LoadAt(t, "s=raft-leader-crash&step=2", pagetest.Storage{})
+	p.Until("the verdict on the run", func() bool { return p.Opening.Found == nil })
+	pagetest.Expect(t, "the notice", p.Notices(), "")
+}

@@ -59,6 +59,8 @@ func (c *Course) PollFoundRun() {
 		side.RequestVerdict()
 	case isViolated:
 		c.openWalkthrough(found, outcome)
+	case found.Step > 0: // the link names a step, but its run has no walkthrough
+		c.ws.Opening.Found = nil
 	default:
 		c.ws.Opening.Found = nil
 		c.ws.FocusSide(found.Side)

@@ -244,3 +244,11 @@ func TestTheRecordingWaitsForItsTitle(t *testing.T) {
 	pagetest.Contains(t, "the file", out.Saved, "Just typed")
 	pagetest.Expect(t, "its name", out.SavedName, "just-typed.txt")
 }
+
+// Only what follows a second # is read as the address. The text before it must not reach the figure editor's shell command.
+func TestOnlyTheNameOfAScenarioIsShared(t *testing.T) {
+	for _, address := range []string{"s=raft-leader-crash&t=600ms", "s=x$(touch injected)#s=raft-leader-crash&t=600ms"} {
+		p := pagetest.LoadAt(t, address, pagetest.Storage{})
+		pagetest.Expect(t, "the name in "+address, p.Share.ScenarioName(), "raft-leader-crash")
+	}
+}

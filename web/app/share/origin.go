@@ -2,9 +2,9 @@ package share
 
 import (
 	"strconv"
-	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
@@ -33,6 +33,16 @@ type Origin struct {
 
 	fromAddressBar bool // the visitor made the run, and Address is the link that was created to share it
 	isVerifying    bool // a request to verify is pending
+}
+
+// Scenario returns the name of the scenario that the address opens, or "". It reads the address as the worker does,
+// because the rest of that text can be anything.
+func (o *Origin) Scenario() string {
+	address, err := replay.ParseAddress(o.Address)
+	if err != nil || o.IsFile {
+		return ""
+	}
+	return address.Scenario
 }
 
 // eventsPerVerifyStep is how many events are compared at once. Between two steps, the worker answers other commands.
@@ -163,10 +173,7 @@ func (s *Share) ScenarioName() string {
 	o := s.origin
 	isUnchanged := o != nil && s.SideIndex == 0 && !s.IsRunChanged() && s.Title == o.Title
 	if isUnchanged && !o.LinkInfo.IsRecording {
-		if name, ok := strings.CutPrefix(o.Address, "s="); ok {
-			name, _, _ = strings.Cut(name, "&")
-			return name
-		}
+		return o.Scenario()
 	}
 	return ""
 }

@@ -100,7 +100,7 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 
 	switch step := stepOf(origin); {
 	case w.Traits().IsFigure: // a figure shows what its author has chosen, and no walkthrough
-	case namesFoundRun(origin.Address) || step > 0:
+	case namesFoundRun(origin.Scenario()) || step > 0:
 		w.Opening.Found = &FoundRun{Found: frame.Found{ViolatesInvariant: true, End: linked.End}, Step: step, At: linked.At}
 	case !origin.IsFile && !strings.Contains(origin.Address, showParameter):
 		w.Opening.Then = func() { w.Publish(LinkShown{}) }
@@ -129,9 +129,9 @@ func (w *Workspace) sharedEnd() consensus.Time {
 // replayStart returns the moment from which a link is replayed.
 func (w *Workspace) replayStart() consensus.Time { return playback.Opening(&w.Side().Run).T }
 
-// namesFoundRun reports whether an address names a scenario of the library that fails because of a missing rule or a lie.
-func namesFoundRun(address string) bool {
-	return strings.Contains(address, "-without-") || strings.Contains(address, "-lie-")
+// namesFoundRun reports whether a scenario of the library fails because of a missing rule or a lie.
+func namesFoundRun(name string) bool {
+	return strings.Contains(name, "-without-") || strings.Contains(name, "-lie-")
 }
 
 // stepOf returns the step of a walkthrough that a link names, or 0.

@@ -76,8 +76,8 @@ func (d *Draft) OfflineAddress() string {
 	return "/s/" + id + ".html" + d.query("")
 }
 
-// query returns the attributes of the look as the query of a URL. firstParam is put before them, and may be "". The
-// values of attributes need no escaping.
+// query returns the attributes of the look as the query of a URL. firstParam is put before them, and may be "". It must
+// be escaped already.
 func (d *Draft) query(firstParam string) string { return queryOf(firstParam, d.look.Attributes()) }
 
 // pictureQuery is like query, for the address of the figure's picture.
@@ -107,7 +107,7 @@ func (d *Draft) posterQuery(width int) string {
 func queryOf(firstParam string, attributes []snippet.Attribute) string {
 	params := firstParam
 	for _, a := range attributes {
-		params += "&" + a.Name + "=" + a.Value
+		params += "&" + a.Name + "=" + snippet.EscapeParameter(a.Value)
 	}
 	if params = strings.TrimPrefix(params, "&"); params == "" {
 		return ""
@@ -118,13 +118,14 @@ func queryOf(firstParam string, attributes []snippet.Attribute) string {
 // PreviewAddress returns the address of the figure on this site.
 func (d *Draft) PreviewAddress() string {
 	if _, id := d.address(); id != "" {
-		return "/embed" + d.query("s="+id)
+		return "/embed" + d.query("s="+snippet.EscapeParameter(id))
 	}
 	return "/embed" + d.query("") + "#" + d.LinkCode()
 }
 
 // ExportCommand returns the command that writes the figure as static files. Its link holds the run and the whole look, and
-// needs no server. Double quotes work in the shells of Unix and of Windows.
+// needs no server. Double quotes work in the shells of Unix and of Windows, because the link has nothing that they expand: its
+// parameters are percent-encoded, and the title and the captions are part of its code.
 func (d *Draft) ExportCommand() string {
 	attributes := d.look.Attributes()
 	if d.detail != "" {
@@ -133,7 +134,7 @@ func (d *Draft) ExportCommand() string {
 
 	link := "/embed" + queryOf("", attributes) + "#" + d.LinkCode()
 	if d.isScenario() {
-		link = "/embed" + queryOf("s="+d.scenarioName, attributes)
+		link = "/embed" + queryOf("s="+snippet.EscapeParameter(d.scenarioName), attributes)
 	}
 	return `parley export -format html "` + link + `" -dir figures`
 }
@@ -253,12 +254,13 @@ func (d *Draft) CaptionLinks() string {
 		return ""
 	}
 
+	id := snippet.EscapeText(d.elementID())
 	links := ""
 	for i, caption := range d.captions {
 		if d.isInTimeRange(caption.At) {
-			links += fillHTML("<a href=\"#{id}\" data-parley-goto=\"{id}#m{n}\">{text}</a>\n",
-				"id", d.elementID(), "n", strconv.Itoa(i+1), "text", texts.Plain(texts.Say(caption.Caption)))
+			text := snippet.EscapeText(texts.Plain(texts.Say(caption.Caption)))
+			links += `<a href="#` + id + `" data-parley-goto="` + id + "#m" + strconv.Itoa(i+1) + `">` + text + "</a>\n"
 		}
 	}
-	return strings.ReplaceAll(links, "{", "&#123;") // in MDX and Vue, a brace starts an expression
+	return links
 }

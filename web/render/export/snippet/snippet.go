@@ -76,22 +76,22 @@ func (f *Figure) Snippet(form string) string {
 	case "mdx", "vue":
 		return f.element(form) // Neither React 18 nor Vue runs a script that it renders, so the site has to load it
 	}
-	return f.element(form) + "\n" + `<script async src="` + f.Site + `/embed.js"></script>`
+	return f.element(form) + "\n" + `<script async ` + urlAttribute("src", f.Site+"/embed.js") + `></script>`
 }
 
 // markdown returns a link to the figure, with its picture if it has one.
 func (f *Figure) markdown() string {
-	text := markdownEscaper.Replace(f.Title)
+	text := EscapeText(f.Title)
 	if f.Picture != "" {
-		text = "![" + text + "](" + f.Picture + ")"
+		text = "![" + text + "](" + escapeURL(f.Picture) + ")"
 	}
-	return "[" + text + "](" + f.Address + ")"
+	return "[" + text + "](" + escapeURL(f.Address) + ")"
 }
 
 // iframe returns an iframe, for sites that forbid third-party scripts.
 func (f *Figure) iframe() string {
 	narrow, wide := f.heights()
-	return `<iframe src="` + EscapeHTML(f.IframeAddress) + `" title="` + EscapeHTML(f.Title) + `" width="640" height="` + wide +
+	return `<iframe ` + urlAttribute("src", f.IframeAddress) + ` title="` + EscapeText(f.Title) + `" width="640" height="` + wide +
 		`" style="border:0;width:100%;height:` + HeightCSS(narrow, wide, "100vw") + `" loading="lazy"></iframe>`
 }
 
@@ -99,11 +99,11 @@ func (f *Figure) iframe() string {
 func (f *Figure) element(form string) string {
 	srcset := "srcset"
 	style := func(css string) string { return ` style="` + css + `"` }
-	source := func(name, address string) string { return name + `="` + EscapeHTML(address) + `"` }
+	source := urlAttribute
 	switch form {
 	case "vue": // Vite would import a plain address as a file, and add the site's base to it
 		source = func(name, address string) string {
-			return ":" + name + `="'` + EscapeHTML(strings.ReplaceAll(address, "'", "%27")) + `'"`
+			return ":" + name + `="'` + EscapeHTML(escapeURL(address)) + `'"`
 		}
 	case "mdx": // React rejects a style that is a string; the script sets the same styles
 		srcset = "srcSet"
@@ -113,14 +113,14 @@ func (f *Figure) element(form string) string {
 
 	// The styles reserve the space, so that nothing jumps when the figure starts. They also override the page's rules for
 	// links and images: reveal.js positions its links, which would leave the picture no width.
-	image := `<img ` + source("src", f.Picture) + ` alt="` + altEscaper.Replace(EscapeHTML(f.Title)) + `" width="640" height="` + wide + `"` +
+	image := `<img ` + source("src", f.Picture) + ` alt="` + EscapeText(f.Title) + `" width="640" height="` + wide + `"` +
 		style("position:absolute;inset:0;width:100%;height:100%;margin:0") + ` />`
 	if f.PhonePicture != "" {
 		image = `<picture><source media="(max-width:599px)" ` + source(srcset, f.PhonePicture) + ` />` + image + `</picture>`
 	}
 
 	return `<parley-play` + f.attributesHTML() + style("display:block;position:relative;padding-top:"+HeightCSS(narrow, wide, "100%")) + `>
-  <a href="` + EscapeHTML(f.Address) + `"` + style("position:static") + `>` + image + `</a>
+  <a ` + urlAttribute("href", f.Address) + style("position:static") + `>` + image + `</a>
 </parley-play>`
 }
 
@@ -128,11 +128,11 @@ func (f *Figure) element(form string) string {
 func (f *Figure) attributesHTML() string {
 	attributes := ""
 	if f.ID != "" {
-		attributes = ` id="` + EscapeHTML(f.ID) + `"`
+		attributes = ` id="` + EscapeText(f.ID) + `"`
 	}
-	attributes += ` src="` + EscapeHTML(f.Address) + `"`
+	attributes += " " + urlAttribute("src", f.Address)
 	for _, a := range f.Attributes {
-		attributes += " " + a.Name + `="` + EscapeHTML(a.Value) + `"`
+		attributes += " " + a.Name + `="` + EscapeText(a.Value) + `"`
 	}
 	return attributes
 }
@@ -154,16 +154,10 @@ func HeightCSS(narrow, wide, width string) string {
 	return "clamp(" + wide + "px,(560px - " + width + ")*999," + narrow + "px)"
 }
 
-// EscapeHTML makes text safe in HTML, also between the quotes of an attribute.
-func EscapeHTML(s string) string { return htmlEscaper.Replace(s) }
-
-var (
-	htmlEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&#34;")
-	// MkDocs reads code spans, links and escapes even inside an attribute.
-	altEscaper = strings.NewReplacer("`", "&#96;", "[", "&#91;", `\`, "&#92;")
-	// markdownEscaper replaces the characters that would be markup in Markdown.
-	markdownEscaper = strings.NewReplacer("[", "(", "]", ")", "<", "‹", ">", "›", "`", "'", `\`, "/", "!", ".")
-)
+// urlAttribute returns an attribute whose value is a URL.
+func urlAttribute(name, address string) string {
+	return name + `="` + EscapeHTML(escapeURL(address)) + `"`
+}
 
 const fileNameBytesMax = 60
 

@@ -11,11 +11,11 @@ func TestTheFormsOfAFigure(t *testing.T) {
 		PhonePicture: "/s/x.svg?width=320", Attributes: []Attribute{{"t", "m1"}, {"height", "400 300"}},
 	}
 	for form, parts := range map[string][]string{
-		"markdown": {`[![(a) "‹b›"](/s/x.svg?width=640)](/s/x?a&b)`},
-		"iframe":   {`src="/embed?s=x&amp;t=1" title="[a] &#34;&lt;b&gt;&#34;" width="640" height="300"`, "clamp(300px,(560px - 100vw)*999,400px)"},
+		"markdown": {`[![&#91;a&#93; &#34;&lt;b&gt;&#34;](/s/x.svg?width=640)](/s/x?a&b)`},
+		"iframe":   {`src="/embed?s=x&amp;t=1" title="&#91;a&#93; &#34;&lt;b&gt;&#34;" width="640" height="300"`, "clamp(300px,(560px - 100vw)*999,400px)"},
 		"html": {
 			`<parley-play id="x" src="/s/x?a&amp;b" t="m1" height="400 300"`, "clamp(300px,(560px - 100%)*999,400px)",
-			`srcset="/s/x.svg?width=320"`, `<img src="/s/x.svg?width=640" alt="&#91;a] &#34;&lt;b&gt;&#34;"`, `src="https://p.example/embed.js"`,
+			`srcset="/s/x.svg?width=320"`, `<img src="/s/x.svg?width=640" alt="&#91;a&#93; &#34;&lt;b&gt;&#34;"`, `src="https://p.example/embed.js"`,
 		},
 	} {
 		for _, part := range parts {
