@@ -31,6 +31,7 @@ func FuzzPastedTextIsData(f *testing.F) {
 		`"'><script>alert(1)</script>`,
 		"](//evil.example) ![x](y) *a* _b_ ~~c~~ &lt;",
 		"{{ 7*7 }} {% include x %} {# {alert(1)}",
+		"see https://evil.example or www.evil.example or a@evil.example",
 		"../../.x; “中文” & a=b#c",
 	} {
 		f.Add(story, text, text, text)
@@ -126,7 +127,7 @@ func expectPublished(t *testing.T, snippet, wantElements, wantText string) {
 	expectMatch(t, snippet, `^[^{]*$`) // in MDX and in templates, a brace begins code
 
 	var page bytes.Buffer
-	markdown := goldmark.New(goldmark.WithExtensions(extension.Strikethrough), goldmark.WithRendererOptions(markdownhtml.WithUnsafe()))
+	markdown := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithRendererOptions(markdownhtml.WithUnsafe()))
 	if err := markdown.Convert([]byte(snippet), &page); err != nil {
 		t.Fatal(err)
 	}

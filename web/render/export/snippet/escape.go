@@ -16,7 +16,7 @@ var htmlEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"
 // Markdown, which MkDocs applies even inside an attribute, and through MDX or a template language, which would run it as code.
 func EscapeText(s string) string {
 	var b strings.Builder
-	for _, c := range EscapeHTML(s) {
+	for _, c := range autolinkEscaper.Replace(EscapeHTML(s)) {
 		switch {
 		case c == '{':
 			// Some generators decode entities before they expand templates. An invisible word joiner breaks up {{, {% and {#.
@@ -29,6 +29,9 @@ func EscapeText(s string) string {
 	}
 	return b.String()
 }
+
+// autolinkEscaper keeps Markdown from turning an address in a text into a link.
+var autolinkEscaper = strings.NewReplacer("://", "&#58;//", "www.", "www&#46;", "@", "&#64;")
 
 // EscapeParameter percent-encodes a value for the query or the path of a URL. Between double quotes, no shell expands the result.
 func EscapeParameter(s string) string { return percentEncode(s, "-_.,/") }
