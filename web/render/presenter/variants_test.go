@@ -9,8 +9,8 @@ import (
 	"parley/web/texts"
 )
 
-// extraPlaceholders lists, by key, a value that callers supply although only variants use it.
-var extraPlaceholders = map[string]string{"event.commit": "n", "symbol.open.says": "term", "wait.undecided": "term"}
+// extraPlaceholders lists, by key, the values that callers supply although only variants use them.
+var extraPlaceholders = map[string]string{"event.commit": "{n}", "symbol.open.says": "{term}", "wait.undecided": "{term} {need}"}
 
 // A caller doesn't know which variant it gets. Package texts checks that translations have the same placeholders.
 func TestVariantsUseThePlaceholdersOfTheirBase(t *testing.T) {
@@ -27,7 +27,7 @@ func TestVariantsUseThePlaceholdersOfTheirBase(t *testing.T) {
 				}
 				count++
 				texts.Expand(text, func(name string) string {
-					if !strings.Contains(base, "{"+name+"}") && name != extraPlaceholders[key] {
+					if !strings.Contains(base+extraPlaceholders[key], "{"+name+"}") {
 						t.Errorf("%s replaces %s, which has no {%s}", v.Prefix+key, key, name)
 					}
 					return ""

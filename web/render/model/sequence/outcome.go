@@ -257,12 +257,11 @@ func (d *Diagram) countCopies(n *trace.Node, role uint8, sender consensus.NodeID
 	if !d.run.Role(role).IsLeader || n.Replicas[consensus.AwaitedReplicas].Len() > 0 {
 		return Count{}
 	}
-	q := d.run.QuorumsFor(d.state, n)
-	acks := d.run.Acks(d.run.CursorAfter(end), n, index)
-	if !acks.Intersect(q.Voters()).Has(sender) {
+	c := d.run.Count(d.run.CursorAfter(end), d.state, n, index)
+	if !c.Acks.Intersect(c.Quorums.Voters()).Has(sender) {
 		return Count{}
 	}
-	count := newCount(q, acks, role, q.CanDecide(acks))
+	count := newCount(c.Quorums, c.Acks, role, c.HasQuorum())
 	count.Index = index
 	return count
 }

@@ -26,6 +26,7 @@
 //	table.go          that data item by item, with the acknowledged writes that each node lacks
 //	accesses.go       the replicas that each quorum read or write has counted
 //	votes.go          elections, ballots and signed votes
+//	count.go          what a leader has counted toward an entry
 //	members.go        configuration entries, and what each changes
 //	byzantine.go      lies and evidence
 //	violation.go      the entries involved in a violation

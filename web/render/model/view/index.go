@@ -110,6 +110,7 @@ func newIndex(run *Run) Index {
 
 	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
 	x.acceptanceRule, _ = run.Protocol.Rule(run.Protocol.Name + ".chosen-by-quorum")
+	x.ownWrites.rule, _ = run.Protocol.Rule(run.Protocol.Name + ".parallel-write")
 	x.RetentionRule, _ = run.Protocol.Rule(run.Protocol.LogRetentionRule)
 	x.evidenceRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.EvidenceRule)
 	x.StatementRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.StatementRule)
@@ -147,6 +148,7 @@ func (x *Index) add(run *Run, i int, e *trace.Event) {
 	x.rankBallot(run, e)
 	x.assignValueHue(run, i, e)
 	x.voteIndex.add(run, i, e)
+	x.ownWrites.add(run, i, e)
 	x.trackConflict(run, i, e)
 	x.trackProposal(run, i, e)
 	x.data.add(run, i, e)

@@ -20,6 +20,8 @@ type voteIndex struct {
 
 	acceptanceRule consensus.RuleNumber // the rule by which a Paxos proposer counts an acceptance
 	replyEvents    []uint32             // a node has counted an acceptance or a signed vote
+
+	ownWrites ownWriteIndex
 }
 
 // Election is an election that a node has won.
@@ -58,26 +60,9 @@ func (x *voteIndex) recentReplies(at Cursor) []uint32 {
 	return x.replyEvents[max(end-eventsMax, 0):end]
 }
 
-// Acks returns the nodes that a leader or proposer knows to have its entry at index i, including itself. More may have
-// the entry while their replies are in flight or lost.
-func (run *Run) Acks(at Cursor, leader *trace.Node, i consensus.Index) consensus.NodeSet {
-	acks := consensus.SetOf(leader.ID)
-	ballot := run.ShownTerm(at, leader)
-	if !run.traits.decidesSlotsSeparately {
-		for k, peer := range leader.Peers {
-			if peer.Match >= i {
-				acks.Add(consensus.NodeID(k + 1))
-			}
-		}
-		return acks
-	}
-
-	for _, k := range run.Index.recentReplies(at) {
-		if e := run.Event(int(k)); e.Node == leader.ID && e.Term == ballot && e.Slot() == i && e.T >= leader.UpOrDownSince {
-			acks.Add(e.Peer)
-		}
-	}
-	return acks
+// remembersVote reports whether a node, which may be nil, still counts a signed vote. Only its own survive a restart.
+func remembersVote(n *trace.Node, vote *trace.Event) bool {
+	return n != nil && n.Up && (vote.T >= n.UpOrDownSince || vote.Signer() == n.ID)
 }
 
 // BestInformed returns the running honest node that has received the most votes of a kind (Prevote or Precommit) for a
@@ -89,8 +74,7 @@ func (run *Run) BestInformed(at Cursor, st *trace.State, b BlockVotes, kind spec
 		isPrevote := e.Outcome() == spec.Prevote || e.Outcome() == spec.PrevoteNil
 		isWantedVote := e.Term == b.round && e.ValueHash() == b.hash && isPrevote == (kind == spec.Prevote)
 		n := st.Node(e.Node)
-		remembersVote := n != nil && n.Up && e.T >= n.UpOrDownSince
-		if isWantedVote && remembersVote && n.Lies == nil {
+		if isWantedVote && remembersVote(n, e) && n.Lies == nil {
 			received[n.ID].Add(e.Signer())
 			if received[n.ID].Len() > signers.Len() {
 				best, signers = n.ID, received[n.ID]
@@ -105,7 +89,7 @@ func (run *Run) ReceivedVotes(at Cursor, n *trace.Node) (best BlockVotes) {
 	blocks := map[uint32]BlockVotes{}
 	for _, i := range run.Index.recentReplies(at) {
 		e := run.Event(int(i))
-		if e.Node != n.ID || e.Term != n.Term || e.T < n.UpOrDownSince {
+		if e.Node != n.ID || e.Term != n.Term || !remembersVote(n, e) {
 			continue
 		}
 

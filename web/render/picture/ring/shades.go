@@ -171,7 +171,7 @@ func (l *layout) describeQuorum(q *shape.Tally) string {
 		return l.Run.Lang.Clauses(q.Text, q.Statements[0].Text, q.Statements[1].Text)
 	}
 	counted := ""
-	if q.Needed > 0 && q.Replies != q.Nodes {
+	if q.HasBoxes() && q.Replies != q.Nodes {
 		counted = l.Run.Lang.Get("scene.quorum.heard", "names", l.Run.Names(q.Replies))
 	}
 	return l.Run.Lang.Clauses(q.Text, l.Run.Names(q.Nodes), counted)

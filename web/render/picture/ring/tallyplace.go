@@ -159,7 +159,7 @@ func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
 	}
 
 	layouts := quorumLayouts(q)
-	if q.Needed > 0 {
+	if q.HasBoxes() {
 		add(layouts, withBoxes, 0)
 		add(layouts, withoutBoxes, boxlessCost)
 		if !q.IsComplete || q.Replies.Len() >= q.Needed { // without words, a count that lags would deny the decision

@@ -310,7 +310,7 @@ func (d *drawing) drawData() {
 // drawTally draws a box for each voter, filled for each reply, and a bar where the quorum is reached.
 func (d *drawing) drawTally(b display.Box) {
 	t := d.tally
-	if t.Needed == 0 || t.Voters == 0 {
+	if !t.HasBoxes() || t.Voters == 0 {
 		return
 	}
 

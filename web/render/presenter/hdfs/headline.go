@@ -9,7 +9,6 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
 )
@@ -108,8 +107,9 @@ func describeVacancy(m shape.Moment) string {
 }
 
 // WhyUncommitted also names the JournalNodes that the NameNode does not even ask.
-func (p *Presenter) WhyUncommitted(run *view.Run, st *trace.State, active *trace.Node, i consensus.Index) []string {
-	sentences := p.Presenter.WhyUncommitted(run, st, active, i)
+func (p *Presenter) WhyUncommitted(m shape.Moment, active *trace.Node, i consensus.Index) []string {
+	run, st := m.Run, m.State
+	sentences := p.Presenter.WhyUncommitted(m, active, i)
 	if skipped := active.Replicas[consensus.FencedReplicas]; skipped.Len() > 0 {
 		sentences = append(sentences, say(shape.Moment{Run: run, State: st}, "skips", active, skipped))
 	}

@@ -86,7 +86,8 @@ func (*Presenter) Headline(m shape.Moment) string {
 }
 
 // WhyUncommitted says why a leader's high watermark has not passed index i.
-func (*Presenter) WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string {
+func (*Presenter) WhyUncommitted(m shape.Moment, leader *trace.Node, i consensus.Index) []string {
+	run, st := m.Run, m.State
 	q := run.Quorums(st)
 	if n := leader.Replicas[consensus.InSyncReplicas].Len(); n < q.DecisionSize {
 		return []string{run.Lang.Get("replicas.status.frozen", "n", strconv.Itoa(n), "needed", strconv.Itoa(q.DecisionSize))}

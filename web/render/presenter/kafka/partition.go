@@ -74,7 +74,7 @@ func partitionAt(m shape.Moment) *partition {
 
 // awaitedReplicas returns the replicas that have yet to fetch past index i before a leader can commit it.
 func awaitedReplicas(m shape.Moment, leader *trace.Node, i consensus.Index) consensus.NodeSet {
-	return leader.Replicas[consensus.AwaitedReplicas].Minus(m.Run.Acks(m.Cursor, leader, i))
+	return leader.Replicas[consensus.AwaitedReplicas].Minus(m.Count(leader, i).Acks)
 }
 
 func (r *partition) removedTail(n *trace.Node) view.Tail {

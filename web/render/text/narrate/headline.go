@@ -367,7 +367,7 @@ func (c *clusterFacts) describeLeader() string {
 	for _, id := range c.leader.Members.Learners.Members() {
 		if n := c.state.Node(id); n != nil && n.Up {
 			key := "status.learner-behind"
-			if c.Acks(c.cursor, c.leader, c.leader.Commit).Has(id) {
+			if c.Count(c.cursor, c.state, c.leader, c.leader.Commit).Acks.Has(id) {
 				key = "status.learner-ready"
 			}
 			return c.Lang.Get(key, "leads", c.leaderClause(), "learner", c.Name(id))

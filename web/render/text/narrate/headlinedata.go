@@ -29,21 +29,32 @@ func (c *clusterFacts) describeData() string {
 	}
 
 	cell := c.leader.At(i)
-	acks := c.Acks(c.cursor, c.leader, i).Intersect(c.quorums.Acceptors)
+	counted := c.Count(c.cursor, c.state, c.leader, i)
 	key, replies := "status.replicates", "scene.tally.acks"
 	switch {
 	case shape.Of(c.Run).Traits().HasPromises:
 		key, replies = "status.replicates-slots", "scene.tally.acceptances"
 	case c.HasPlugin() && len(c.leader.Peers) == 0:
 		key = "status.replicates-uncounted"
+	case counted.IsOldTerm && cell.Client == consensus.None:
+		key = "status.old-change"
+	case counted.IsOldTerm && c.wasDecided(cell, i):
+		key = "status.old-entry-committed"
+	case counted.IsOldTerm:
+		key = "status.old-entry"
 	case cell.Client == consensus.None:
 		key = "status.reconfigures"
-	case cell.Term < c.term && c.quorums.CanDecide(acks):
-		key = "status.old-entry"
 	}
 
-	count := c.Lang.Count(replies, acks.Len(), "needed", strconv.Itoa(c.quorumSize))
+	acks := counted.Acks.Intersect(counted.Quorums.Acceptors)
+	count := c.Lang.Count(replies, acks.Len(), "needed", strconv.Itoa(counted.Quorums.DecisionSize))
 	return c.Lang.Get(key, append(c.textArgs, "command", wording.HeadlineCommand(c.Run, cell), "count", count)...)
+}
+
+// wasDecided reports whether some node has already committed this entry at index i.
+func (c *clusterFacts) wasDecided(entry trace.Cell, i consensus.Index) bool {
+	decision, last := c.LastDecision(c.cursor)
+	return i <= last && view.NodesWithEntry(c.state, entry, i).Has(decision.Node)
 }
 
 // describeSlot names the value that is chosen in the slot of the proposers, or else in the slot before it: ballots start

@@ -16,7 +16,7 @@ type Presenter interface {
 	// "" for the usual one.
 	DescribeCandidates(m shape.Moment, candidates consensus.NodeSet) string
 	// WhyUncommitted returns sentences that say why a leader has not committed entry i.
-	WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string
+	WhyUncommitted(m shape.Moment, leader *trace.Node, i consensus.Index) []string
 }
 
 func presenterOf(run *view.Run) Presenter { return run.Presenter.(Presenter) }
@@ -39,8 +39,8 @@ func (DefaultNarrator) Headline(m shape.Moment) string {
 
 func (DefaultNarrator) DescribeCandidates(shape.Moment, consensus.NodeSet) string { return "" }
 
-func (DefaultNarrator) WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string {
-	w := waitReasons{Run: run, state: st}
+func (DefaultNarrator) WhyUncommitted(m shape.Moment, leader *trace.Node, i consensus.Index) []string {
+	w := waitReasons{Run: m.Run, cursor: m.Cursor, state: m.State}
 	w.addMissingQuorum(leader, i)
 	return w.sentences
 }

@@ -144,25 +144,26 @@ func (w *waitReasons) nextToCommit(leader *trace.Node, q spec.Quorums) (next con
 
 // addUncommitted adds why a leader has not committed entry i.
 func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
-	w.sentences = append(w.sentences, presenterOf(w.Run).WhyUncommitted(w.Run, w.state, leader, i)...)
+	w.sentences = append(w.sentences, presenterOf(w.Run).WhyUncommitted(shape.Moment{Run: w.Run, Cursor: w.cursor, State: w.state}, leader, i)...)
 }
 
 // addMissingQuorum adds why no quorum has let a leader commit entry i.
 func (w *waitReasons) addMissingQuorum(leader *trace.Node, i consensus.Index) {
-	quorums := w.QuorumsFor(w.state, leader)
-	holders := view.NodesWithEntry(w.state, leader.At(i), i).Intersect(quorums.Voters())
-	if !quorums.CanDecide(holders) {
-		w.addQuorumProgress(leader, i, holders, quorums.DecisionSize)
+	count := w.Count(w.cursor, w.state, leader, i)
+	holders := view.NodesWithEntry(w.state, leader.At(i), i).Intersect(count.Quorums.Voters())
+	if !count.Acks.Has(leader.ID) { // its own write has not finished
+		holders = holders.Minus(consensus.SetOf(leader.ID))
+	}
+
+	switch {
+	case count.IsOldTerm:
+		w.addBlockedCommit(leader, i)
+	case count.Quorums.CanDecide(holders):
+		w.addMissingAcknowledgements(leader, leader.At(i), holders)
+	default:
+		w.addQuorumProgress(leader, i, holders, count.Quorums.DecisionSize)
 		w.addMissingNodes(leader, holders, false)
-		return
 	}
-	entry := leader.At(i)
-	blockingRule, ok := w.Protocol.Rule(w.Role(leader.Role).CommitDelayRule)
-	if !ok || entry.Term == leader.Term || w.state.RulesOff.Has(blockingRule) {
-		w.addMissingAcknowledgements(leader, entry, holders)
-		return
-	}
-	w.addBlockedCommit(leader, i, blockingRule)
 }
 
 // addMissingAcknowledgements adds that a quorum holds an entry, but the leader has not received enough replies.
@@ -178,10 +179,11 @@ func (w *waitReasons) addMissingAcknowledgements(leader *trace.Node, entry trace
 }
 
 // addBlockedCommit adds that a rule keeps the leader from committing entry i, because the entry is from an earlier term.
-func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index, blockingRule consensus.RuleNumber) {
-	entryTerm := leader.At(i).Term
-	e := trace.Event{Kind: trace.Rule, Node: leader.ID, Rule: blockingRule, Term: leader.Term, A: uint32(i), B: uint32(entryTerm)}
-	w.sentences = append(w.sentences, ruleSentence(w.Run, &e))
+func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index) {
+	blockingRule, _ := w.Protocol.Rule(w.Role(leader.Role).CommitDelayRule)
+	w.add("old-term", "node", leader.ID.String(), "index", wording.FormatInt(w.OriginalIndex(i)),
+		"old", w.TermText(leader.At(i).Term), "term", w.TermText(leader.Term))
+
 	// Committing the first entry of the leader's own term commits the older ones too.
 	for i < leader.LastIndex() && leader.At(i).Term != leader.Term {
 		i++

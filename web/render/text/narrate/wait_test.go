@@ -46,9 +46,9 @@ func TestWhatRaftWaitsFor(t *testing.T) {
 func TestWhyFigure8NeedsItsRule(t *testing.T) {
 	_, script, _ := library.Find("raft-figure-8")
 	checkWaits(t, script, []waits{
-		{90 * ms, node(1), "N1 does not commit index 2 yet: a majority has it, but it is from term 2, and N1 counts replicas only for entries from term 4. It will be committed along with the first entry of term 4, which does not exist yet. Without this rule: The leader commits an entry from an earlier term because a majority has it, but a later leader can still overwrite it."},
-		{90 * ms, entry(3, 2), "N1 does not commit index 2 yet: a majority has it, but it is from term 2, and N1 counts replicas only for entries from term 4. It will be committed along with the first entry of term 4, which does not exist yet. Without this rule: The leader commits an entry from an earlier term because a majority has it, but a later leader can still overwrite it."},
-		{390 * ms, entry(5, 2), "N5 does not commit index 2 yet: a majority has it, but it is from term 3, and N5 counts replicas only for entries from term 5. It will be committed along with the first entry of term 5, which does not exist yet. Without this rule: The leader commits an entry from an earlier term because a majority has it, but a later leader can still overwrite it."},
+		{90 * ms, node(1), "N1 does not commit index 2 yet: it is from term 2, and N1 counts replicas only for entries from term 4. It will be committed along with the first entry of term 4, which does not exist yet. Without this rule: The leader commits an entry from an earlier term because a majority has it, but a later leader can still overwrite it."},
+		{90 * ms, entry(3, 2), "N1 does not commit index 2 yet: it is from term 2, and N1 counts replicas only for entries from term 4. It will be committed along with the first entry of term 4, which does not exist yet. Without this rule: The leader commits an entry from an earlier term because a majority has it, but a later leader can still overwrite it."},
+		{390 * ms, entry(5, 2), "N5 does not commit index 2 yet: it is from term 3, and N5 counts replicas only for entries from term 5. It will be committed along with the first entry of term 5, which does not exist yet. Without this rule: The leader commits an entry from an earlier term because a majority has it, but a later leader can still overwrite it."},
 	})
 }
 
@@ -186,6 +186,6 @@ func TestWhyAVoteIsMissing(t *testing.T) {
 
 func TestAStaleLeaderOverrulesNoEntry(t *testing.T) {
 	checkWaits(t, byHand+"at 10ms timeout n1\nat 90ms partition n1 | n2 n3\nat 100ms timeout n2\nat 135ms crash n2\n", []waits{
-		{140 * ms, entry(3, 2), "a no-op is on 2 of 3 nodes and needs 2. There is no leader to commit it."},
+		{140 * ms, entry(3, 2), "a no-op is on 2 of 3 nodes. There is no leader to commit it."},
 	})
 }

@@ -67,8 +67,9 @@ func (x *acceptanceIndex) choice(slot consensus.Index, eventCount int, quorums s
 
 // proposal is a value in a ballot, with the nodes that have accepted it.
 type proposal struct {
-	entry     trace.Cell
-	acceptors consensus.NodeSet
+	entry      trace.Cell
+	acceptors  consensus.NodeSet
+	acceptedAt consensus.Time // when it was chosen or, until then, last accepted
 }
 
 // leading returns the proposal of a slot that was chosen first, or else the one with the highest ballot. second is a
@@ -88,8 +89,10 @@ func (x *acceptanceIndex) leading(slot consensus.Index, eventCount int, quorums 
 		switch isQuorum := nodes.Len() >= quorums.DecisionSize; {
 		case isChosen && isQuorum && inFirstBallot != first.entry:
 			second.entry = a.entry
+			second.acceptedAt = x.run.Event(int(a.eventIndex)).T
 		case !isChosen && (isQuorum || a.entry.Term >= first.entry.Term):
 			first.entry, isChosen = a.entry, isQuorum
+			first.acceptedAt = x.run.Event(int(a.eventIndex)).T
 		}
 	}
 	first.acceptors, second.acceptors = acceptors[first.entry], acceptors[second.entry]

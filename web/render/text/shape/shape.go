@@ -42,7 +42,7 @@ type Shape interface {
 	// tallies returns the quorums that are forming or have just formed. f is passed by value to keep it off the heap.
 	tallies(f tallyFinder) []Tally
 	// OwnTally returns the replies that a node is counting, or has counted for its last entry. Unlike Tallies, it uses only
-	// what that node knows. It sets Replies, Needed, Voters, Hue, IsVoid and Text, or nothing if the node counts no replies.
+	// what that node knows. It sets Index, Replies, Needed, Voters, Hue, IsVoid and Text, or nothing if the node counts no replies.
 	OwnTally(m Moment, n *trace.Node) Tally
 }
 

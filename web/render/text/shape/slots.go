@@ -112,13 +112,16 @@ func (s *slots) addAcceptors(f *tallyFinder, q Tally, slot consensus.Index) {
 	first, second := s.acceptances.leading(slot, f.Cursor.Events, f.sizes)
 	for _, p := range [...]proposal{first, second} {
 		q := q
+		q.Index = slot
 		q.Nodes = p.acceptors
 		q.Hue = f.Run.EntryHue(p.entry)
 		q.IsComplete = f.sizes.CanDecide(p.acceptors)
 
-		if n := f.State.Node(cmp.Or(q.Owner, f.Run.Protocol.Proposer(p.entry.Term))); n != nil && n.Up && f.Run.ShownTerm(f.Cursor, n) == p.entry.Term {
-			if replies := f.Run.Acks(f.Cursor, n, slot); f.sizes.CanDecide(replies) || f.Run.Role(n.Role).IsLeader && slot > n.Commit && !n.At(slot).Chosen {
-				q.Owner, q.Replies, q.Needed = n.ID, replies, f.sizes.DecisionSize
+		if n := f.State.Node(cmp.Or(q.Owner, f.Run.Protocol.Proposer(p.entry.Term))); f.isProposing(n, p) {
+			count := f.Count(n, slot)
+			isCounting := f.Run.Role(n.Role).IsLeader && slot > n.Commit && !n.At(slot).Chosen
+			if isCounting || count.HasQuorum() {
+				q.Owner, q.Replies, q.Needed = n.ID, count.Acks, count.Quorums.DecisionSize
 			}
 		}
 
@@ -126,6 +129,15 @@ func (s *slots) addAcceptors(f *tallyFinder, q Tally, slot consensus.Index) {
 		q.IsFaded = isKnown && !s.hasLeader && second.entry.Term == 0 && f.hasMovedOn(p.entry)
 		f.addProposal(q, wording.EntryLabel(f.Run, p.entry))
 	}
+}
+
+// isProposing reports whether the replies that n has counted are for a proposal. n may be nil. The ballot alone does not
+// tell, because a proposer that has lost its disk uses it again for another value.
+func (m Moment) isProposing(n *trace.Node, p proposal) bool {
+	if n == nil || !n.Up {
+		return false
+	}
+	return m.Run.ShownTerm(m.Cursor, n) == p.entry.Term && p.acceptedAt >= n.UpOrDownSince
 }
 
 // currentSlot returns the slot that the cards show: the lowest slot that no node knows to be

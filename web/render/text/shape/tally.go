@@ -19,19 +19,23 @@ type Tally struct {
 	Nodes      consensus.NodeSet // they need not be a quorum yet
 	Owner      consensus.NodeID  // the candidate or leader that collects it; may be None
 	Replies    consensus.NodeSet // the supporters that the deciding node has heard from, including itself
-	Needed     int               // how many replies decide; 0 if no node is counting
+	Needed     int               // how many replies decide; 0 if no node is counting, or if IsVoid is set
 	Voters     int
+	Index      consensus.Index // of the entry or slot that the replies are for; 0 for other replies, such as votes
 	Text       string
 	IsFaded    bool // the run has moved on, and only a faint shade is left
 	Hue        int
 	IsComplete bool           // the nodes form a quorum
-	IsVoid     bool           // no number of replies decides; see Moment.IsTooOld
+	IsVoid     bool           // no number of replies decides; see view.Count.IsOldTerm
 	IsRemark   bool           // only the text is drawn, near the nodes
 	IsSubject  bool           // the picture is about this remark, so it is placed first, and as near to its nodes as possible
 	endsAt     consensus.Time // it disappears at the first event from this time on; 0: never
 
 	Statements [2]wording.MessageLabel // a remark about evidence has these below its text
 }
+
+// HasBoxes reports whether the replies are drawn, as a box for each voter.
+func (q *Tally) HasBoxes() bool { return q.Needed > 0 || q.IsVoid }
 
 // talliesMax bounds the quorums in one picture. More could not be told apart.
 const talliesMax = 3
@@ -111,7 +115,7 @@ func (f *tallyFinder) add(whole Tally, sizes spec.Quorums, replies, text, value 
 		}
 
 		count := ""
-		if q.Needed > 0 {
+		if q.HasBoxes() {
 			count = f.Run.Lang.Count("scene.tally."+replies, q.Replies.Len(), "needed", strconv.Itoa(q.Needed))
 		}
 
@@ -147,14 +151,19 @@ func withoutThreshold(count string) string {
 	return count
 }
 
+// Count returns a leader's count for its entry at index i.
+func (m Moment) Count(leader *trace.Node, i consensus.Index) view.Count {
+	return m.Run.Count(m.Cursor, m.State, leader, i)
+}
+
 // IsTooOld reports whether n is a leader that may not commit entry i although a quorum has acknowledged it, because
-// it is from an earlier term (section 5.4.2 of the Raft paper).
+// it is from an earlier term.
 func (m Moment) IsTooOld(n *trace.Node, i consensus.Index) bool {
-	if !n.Up || i <= n.Commit || n.At(i).Term == n.Term {
+	if !n.Up || i <= n.Commit || !m.Run.Role(n.Role).IsLeader {
 		return false
 	}
-	rule, ok := m.Run.Protocol.Rule(m.Run.Role(n.Role).CommitDelayRule)
-	return ok && !m.State.RulesOff.Has(rule) && m.Run.QuorumsOf(m.State, n.Members).CanDecide(m.Run.Acks(m.Cursor, n, i))
+	count := m.Count(n, i)
+	return count.IsOldTerm && count.HasQuorum()
 }
 
 // addElections adds the votes or promises of the candidates, and those of a leader that has just been elected.
@@ -270,7 +279,9 @@ func (f *tallyFinder) visitLeaders(visit func(q Tally, i consensus.Index)) {
 func (f *tallyFinder) addHolders(q Tally, i consensus.Index, replies, text string) {
 	leader := f.State.Node(q.Owner)
 	entry := leader.At(i)
-	sizes := f.Run.QuorumsOf(f.State, leader.Members)
+	count := f.Count(leader, i)
+	sizes := count.Quorums
+	q.Index = i
 	q.Nodes = view.NodesWithEntry(f.State, entry, i)
 	q.Hue = f.Run.EntryHue(entry)
 	value := wording.EntryLabel(f.Run, entry)
@@ -278,15 +289,21 @@ func (f *tallyFinder) addHolders(q Tally, i consensus.Index, replies, text strin
 		value = cmp.Or(wording.ChangeLabel(f.Run, entry, i), f.Run.Lang.Get("scene.quorum.change"))
 	}
 
-	// A plugin need not report its followers' progress.
-	if len(leader.Peers) > 0 || !f.Run.HasPlugin() {
-		q.Replies = f.Run.Acks(f.Cursor, leader, i)
-		q.Needed = sizes.DecisionSize
-		if f.IsTooOld(leader, i) && !f.hidesAnswers {
-			q.IsVoid, text = true, "too-old"
-		}
-	} else if text == "open" {
+	isReported := len(leader.Peers) > 0 || !f.Run.HasPlugin() // a plugin need not report its followers' progress
+	isForgotten := q.IsComplete && !count.HasQuorum()         // for example, a follower has lost its disk since
+	switch {
+	case count.IsOldTerm && f.hidesAnswers: // it must look like any other count; add hides the threshold
+		q.Replies, q.Needed = count.Acks, sizes.DecisionSize
+	case f.IsTooOld(leader, i):
+		q.Replies, q.IsVoid, text = count.Acks, true, "too-old"
+	case isReported && !isForgotten && !count.IsOldTerm:
+		q.Replies, q.Needed = count.Acks, sizes.DecisionSize
+	case text == "open":
 		text = "have"
+	}
+
+	if q.Needed == 0 { // without thresholds, the halves of a joint configuration don't matter
+		sizes = spec.Quorums{Acceptors: sizes.Voters()}
 	}
 	f.add(q, sizes, replies, text, value)
 }
@@ -339,10 +356,6 @@ func (*log) OwnTally(m Moment, n *trace.Node) Tally {
 	}
 
 	sizes := run.QuorumsFor(m.State, n)
-	if awaited := n.Replicas[consensus.AwaitedReplicas]; awaited.Len() > 0 {
-		sizes.Acceptors = awaited
-		sizes.DecisionSize = max(sizes.DecisionSize, awaited.Len())
-	}
 	q := Tally{Replies: n.Tally, Needed: sizes.DecisionSize, Hue: run.NodeHue(m.Cursor, n)}
 
 	votes, acks := "votes", "acks"
@@ -378,13 +391,15 @@ func (*log) OwnTally(m Moment, n *trace.Node) Tally {
 	case role.CollectsVotes: // a proposer in its second phase
 	case role.IsLeader && (len(n.Peers) > 0 || !run.HasPlugin()):
 		i := min(n.Commit+1, n.LastIndex())
-		q.Replies = run.Acks(m.Cursor, n, i)
+		count := m.Count(n, i)
+		sizes = count.Quorums
+		q.Index, q.Replies, q.Needed = i, count.Acks, sizes.DecisionSize
 		q.Hue = run.EntryHue(n.At(i))
 		subject = wording.EntryLabelAt(run, n.At(i), i)
-		if !n.At(i).HasEntry || i <= n.Commit && !sizes.CanDecide(q.Replies) { // an earlier leader decided it
+		if !n.At(i).HasEntry || i <= n.Commit && (!count.HasQuorum() || count.IsOldTerm) { // an earlier leader decided it
 			return Tally{}
 		}
-		q.IsVoid = m.IsTooOld(n, i)
+		q.IsVoid = count.IsOldTerm
 	default:
 		return Tally{}
 	}
@@ -401,6 +416,7 @@ func (*log) OwnTally(m Moment, n *trace.Node) Tally {
 
 	q.Text = run.Lang.Count("scene.tally."+kind, q.Replies.Len(), "needed", strconv.Itoa(q.Needed))
 	if q.IsVoid {
+		q.Needed = 0
 		q.Text = run.Lang.Get("scene.quorum.too-old", "value", subject, "count", withoutThreshold(q.Text))
 	} else if subject != "" {
 		q.Text += " · " + subject

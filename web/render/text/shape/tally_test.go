@@ -130,6 +130,9 @@ func (r recount) own() (counts []count) {
 		if !halves[0].isShort() {
 			slices.Reverse(halves)
 		}
+		if r.protocol.Name == "raft" && r.protocol.Roles[r.Role].IsLeader && r.At(min(r.Commit+1, r.LastIndex())).Term < r.Term {
+			halves[0].needed = 0
+		}
 		counts = append(counts, halves[0])
 	}
 	if counts == nil {
@@ -200,7 +203,8 @@ func TestTalliesMatchARecount(t *testing.T) {
 				for i := range run.Len() - 1 {
 					switch e := run.Event(i); {
 					case e.Kind == trace.Boot:
-						nodes[e.Node-1] = recount{protocol: p}
+						isForgotten := func(old *trace.Event) bool { return !p.IsByzantine() || old.Kind != trace.Rule || old.Signer() != old.Node }
+						nodes[e.Node-1] = recount{protocol: p, events: slices.DeleteFunc(nodes[e.Node-1].events, isForgotten)} // it stores its own votes
 					case e.Kind.IsNote():
 						nodes[e.Node-1].events = append(nodes[e.Node-1].events, e)
 					}

@@ -1,0 +1,145 @@
+package view
+
+import (
+	"cmp"
+	"sort"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
+)
+
+// Count is what a leader or proposer has counted toward one entry. Everything that draws or states such a count gets it
+// from [Run.Count], and a test in package shape compares it with the engines' decisions.
+type Count struct {
+	// Acks are the nodes that the leader knows to have the entry, including learners. More may have it while their
+	// replies are in flight or lost.
+	Acks    consensus.NodeSet
+	Quorums spec.Quorums // which of them count, and how many are needed
+
+	// IsOldTerm means that no number of acks commits the entry, because it is from an earlier term (section 5.4.2 of the
+	// Raft paper).
+	IsOldTerm bool
+}
+
+// HasQuorum reports whether the acks are a quorum. That decides the entry, unless IsOldTerm is set.
+func (c Count) HasQuorum() bool { return c.Quorums.CanDecide(c.Acks) }
+
+// Count returns a leader's count for its entry at index i. st is the state at the cursor.
+func (run *Run) Count(at Cursor, st *trace.State, leader *trace.Node, i consensus.Index) Count {
+	c := Count{Acks: run.peerAcks(at, leader, i), Quorums: run.QuorumsFor(st, leader)}
+	entry := leader.At(i)
+	if !run.isWritingEntry(at, leader.ID, i) {
+		c.Acks.Add(leader.ID)
+	}
+
+	// A leader that equivocates gets acks for several values at one index.
+	if leader.WasByzantine {
+		c.Acks = c.Acks.Minus(st.NodesWhere(func(n *trace.Node) bool { return n.At(i).HasEntry && !EqualCommand(n.At(i), entry) }))
+	}
+
+	if awaited := leader.Replicas[consensus.AwaitedReplicas]; awaited.Len() > 0 {
+		c.Quorums.Acceptors = awaited
+		c.Quorums.DecisionSize = max(c.Quorums.DecisionSize, awaited.Len())
+	}
+
+	if rule, ok := run.Protocol.Rule(run.Role(leader.Role).CommitDelayRule); ok && !st.RulesOff.Has(rule) {
+		c.IsOldTerm = entry.HasEntry && entry.Term != leader.Term
+	}
+	return c
+}
+
+// peerAcks returns the other nodes whose replies for index i a leader has received.
+func (run *Run) peerAcks(at Cursor, leader *trace.Node, i consensus.Index) (acks consensus.NodeSet) {
+	if !run.traits.decidesSlotsSeparately {
+		for k, peer := range leader.Peers {
+			if peer.Match >= i {
+				acks.Add(consensus.NodeID(k + 1))
+			}
+		}
+		return acks
+	}
+
+	ballot := run.ShownTerm(at, leader)
+	for _, k := range run.Index.recentReplies(at) {
+		if e := run.Event(int(k)); e.Node == leader.ID && e.Term == ballot && e.Slot() == i && e.T >= leader.UpOrDownSince {
+			acks.Add(e.Peer)
+		}
+	}
+	return acks
+}
+
+// ownWriteIndex records which entries a leader has sent before they are on its own disk. It does not count itself for those.
+type ownWriteIndex struct {
+	rule    consensus.RuleNumber // reports the start and the end of such a write, with the last index that it covers
+	changes map[consensus.NodeID][]pendingEntries
+}
+
+// writeStarted is the outcome of ownWriteIndex.rule at the start of a write.
+const writeStarted = 0
+
+// pendingEntries says that after an event, a node's entries from an index on are not durable. Index 0 means that all are.
+type pendingEntries struct {
+	event int
+	from  consensus.Index
+}
+
+// add indexes event i. run.headState already includes the event.
+func (x *ownWriteIndex) add(run *Run, i int, e *trace.Event) {
+	isWrite := e.Kind == trace.Rule && x.rule != 0 && e.RuleNumber() == x.rule
+	n := run.headState.Node(e.Node)
+	if n == nil || !isWrite && x.changes == nil {
+		return
+	}
+
+	old := x.pendingFrom(i, n.ID)
+	from := old
+	switch {
+	case isWrite && e.Outcome() == writeStarted:
+		from = cmp.Or(old, run.firstEntryOfStep(i))
+	case isWrite && e.Index() < n.LastIndex():
+		from = e.Index() + 1
+	case isWrite, e.Kind == trace.Role, e.Kind == trace.Boot:
+		from = 0
+	case e.Kind == trace.Entry && !run.WritesInBackground(run.headState, n): // the option was switched off meanwhile
+		from = 0
+	}
+	if from == old {
+		return
+	}
+
+	if x.changes == nil {
+		x.changes = map[consensus.NodeID][]pendingEntries{}
+	}
+	x.changes[n.ID] = append(x.changes[n.ID], pendingEntries{i, from})
+}
+
+// firstEntryOfStep returns the first index that was appended before note i in the same step, or 0.
+func (run *Run) firstEntryOfStep(i int) (first consensus.Index) {
+	for k := i - 1; k >= 0; k-- {
+		e := run.Event(k)
+		if !e.Kind.IsNote() && !e.Kind.IsReport() {
+			break
+		}
+		if e.Kind == trace.Entry {
+			first = e.Index()
+		}
+	}
+	return first
+}
+
+// pendingFrom returns a node's first pending index after the first eventCount events, or 0.
+func (x *ownWriteIndex) pendingFrom(eventCount int, node consensus.NodeID) consensus.Index {
+	changes := x.changes[node]
+	n := sort.Search(len(changes), func(k int) bool { return changes[k].event >= eventCount })
+	if n == 0 {
+		return 0
+	}
+	return changes[n-1].from
+}
+
+// isWritingEntry reports whether a leader has yet to finish its own write of the entry at index i.
+func (run *Run) isWritingEntry(at Cursor, leader consensus.NodeID, i consensus.Index) bool {
+	from := run.Index.ownWrites.pendingFrom(at.Events, leader)
+	return from != 0 && i >= from
+}
