@@ -34,13 +34,18 @@ func LieAudience(st *trace.State, byzantineNode *trace.Node, lie spec.Lie) conse
 	return st.NodesWhere(func(n *trace.Node) bool { return n.ID != byzantineNode.ID && byzantineNode.Lies.To(n.ID) == lie })
 }
 
-// ProvenByzantineNodes returns the nodes whose lies are proven at the cursor: by the evidence of an honest node, or by the
-// messages of all nodes together.
-func (run *Run) ProvenByzantineNodes(at Cursor) (set consensus.NodeSet) {
+// CaughtByzantineNodes returns the nodes against which an honest node holds evidence at the cursor.
+func (run *Run) CaughtByzantineNodes(at Cursor) (set consensus.NodeSet) {
 	evidence := run.Index.EvidenceEvents
 	for _, i := range evidence[:CountBefore(evidence, at.Events)] {
 		set.Add(run.Event(int(i)).Peer)
 	}
+	return set
+}
+
+// ProvenByzantineNodes returns the nodes that are caught, and those whose lies only the messages of all nodes together prove.
+func (run *Run) ProvenByzantineNodes(at Cursor) consensus.NodeSet {
+	set := run.CaughtByzantineNodes(at)
 	if run.Index.StatementRule != 0 { // only signed statements prove anything
 		violations := run.Index.EventsByMark[MarkViolation]
 		for _, i := range violations[:CountBefore(violations, at.Events)] {

@@ -7,13 +7,13 @@ import (
 	"parley/web/render/picture/display"
 )
 
-// addByzantineNodeNotes adds a red label to each node that lies, or that is proven to have lied.
+// addByzantineNodeNotes adds a red label to each node that lies, or that was caught lying.
 func (d *Drawing) addByzantineNodeNotes() {
-	provenByzantineNodes := d.Run.ProvenByzantineNodes(d.Scene.Cursor)
+	caught := d.Run.CaughtByzantineNodes(d.Scene.Cursor)
 	for i := range d.State.Nodes {
 		n := &d.State.Nodes[i]
 		switch {
-		case provenByzantineNodes.Has(n.ID):
+		case caught.Has(n.ID):
 			d.overrides.AddLabel(view.NetworkLink{n.ID}, d.Run.Lang.Get("scene.guilty"))
 		case n.Lies != nil:
 			d.overrides.AddLabel(view.NetworkLink{n.ID}, d.Run.Lang.Get("scene.lies"))

@@ -97,17 +97,17 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 
 	byzantineNodes := view.ByzantineNodes(st)
 	isTolerated := byzantineNodes.Len() > 0 && st.RulesOff == 0 // unless they are too many, which is checked first
-	proven := run.ProvenByzantineNodes(at)
+	caught := run.CaughtByzantineNodes(at)
 	tolerated := spec.ByzantineMax(len(st.Nodes))
 	switch {
 	case byzantineNodes.Len() > tolerated:
 		return run.Lang.Count("status.too-many-liars", byzantineNodes.Len(), append(args, "tolerated", strconv.Itoa(tolerated))...)
-	case isTolerated && proven.Len() > 0:
-		return run.Lang.Count("status.safety-held-caught", proven.Len(), "names", run.Names(proven), "share", wording.ByzantineShare(run, st))
+	case isTolerated && caught.Len() > 0:
+		return run.Lang.Count("status.safety-held-caught", caught.Len(), "names", run.Names(caught), "share", wording.ByzantineShare(run, st))
 	case isTolerated && recentDecision(run, at) != nil:
 		return run.Lang.Get("status.safety-held", "share", wording.ByzantineShare(run, st))
-	case proven.Len() > 0:
-		return run.Lang.Count("status.found-out", proven.Len(), "names", run.Names(proven))
+	case caught.Len() > 0:
+		return run.Lang.Count("status.found-out", caught.Len(), "names", run.Names(caught))
 	}
 
 	isIdle := !slices.ContainsFunc(st.Clients, func(c trace.ClientState) bool { return c.HasRequest })
