@@ -15,6 +15,7 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/render/model/playback"
+	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/metrics"
 )
@@ -453,7 +454,7 @@ func TestTheSuggestedFaultTellsTheAlgorithmsApart(t *testing.T) {
 			p.Player.Show(2 * second)
 			if workspace.Contrast(p.Player) == "stale-read" {
 				for _, s := range p.Player.Sides {
-					got := inspect.LastExchange(&s.Run, s.Cursor, consensus.Client(2)).Response
+					got := inspect.LastExchange(&view.Scene{Run: &s.Run, Cursor: s.Cursor}, consensus.Client(2)).Response
 					pagetest.Expect(t, "the read in "+s.Title(), got, map[bool]string{true: "1", false: "2"}[s.Algorithm() == "zab"])
 				}
 				p.ShowTab(workspace.TabCompare)

@@ -156,10 +156,13 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 			}
 		}
 
+		canSend, canReceive := d.connectivity(id)
 		switch {
 		case n.Lies != nil:
 			say(lang.Get("scene.lies"), d.Danger)
-		case d.isCutOff(id):
+		case !canSend && canReceive:
+			say(lang.Get("chain.cannot-send"), d.Dim)
+		case !canSend:
 			say(lang.Get("chain.cut-off"), d.Dim)
 		case nilVotes.Has(id):
 			say(lang.Get("chain.nil"), d.Text)
@@ -184,13 +187,18 @@ func (d *drawing) drawTally(votes int, quorums spec.Quorums, center display.Poin
 	}
 }
 
-// isCutOff reports whether a node has peers, but can reach none of them.
-func (d *drawing) isCutOff(id consensus.NodeID) bool {
+// connectivity reports whether a node has a working link to any peer, and from any. A node without peers needs neither.
+func (d *drawing) connectivity(id consensus.NodeID) (canSend, canReceive bool) {
 	count := len(d.State.Nodes)
+	if count == 1 {
+		return true, true
+	}
+
 	for _, peer := range consensus.FirstNodes(count).Members() {
-		if peer != id && !d.State.Cuts[id].Has(peer) && !d.State.Partitioned(id, peer) {
-			return false
+		if peer != id && !d.State.Partitioned(id, peer) {
+			canSend = canSend || !d.State.Cuts[id].Has(peer)
+			canReceive = canReceive || !d.State.Cuts[peer].Has(id)
 		}
 	}
-	return count > 1
+	return canSend, canReceive
 }

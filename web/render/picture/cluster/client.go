@@ -19,7 +19,7 @@ func (d *Drawing) drawClient(i int) {
 	p := d.Clients[i]
 	half := d.ClientHalfSide
 	pause := d.State.Clients[i].Pause
-	exchange := inspect.LastExchange(d.Run, d.Scene.Cursor, id)
+	exchange := inspect.LastExchange(d.Scene, id)
 	if pause.IsSet() {
 		exchange = inspect.Exchange{Request: d.Run.Lang.Get("scene.paused") + " " + wording.FormatDuration(pause.Span)}
 	}

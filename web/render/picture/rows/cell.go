@@ -23,14 +23,15 @@ type CellState uint8
 
 // The states of a cell.
 const (
-	Vacant   CellState = iota // not drawn
-	Empty                     // stands for a log without entries
-	Stored                    // dashed
-	Proposed                  // dashed and tinted
-	Decided                   // solid
-	Removed                   // struck through
-	Missing                   // in red
-	Lost                      // struck through, in red
+	Vacant      CellState = iota // not drawn
+	Empty                        // stands for a log without entries
+	Stored                       // dashed
+	Proposed                     // dashed and tinted
+	Decided                      // solid
+	Conflicting                  // stored in place of a decided entry: tinted, in a solid red frame
+	Removed                      // struck through
+	Missing                      // in red
+	Lost                         // struck through, in red
 )
 
 // DrawCell draws a cell of a node in a box.
@@ -66,6 +67,8 @@ func (l *Base) cellStyle(n *trace.Node, c *Cell) (frame display.Style, ink displ
 		return display.Style{Fill: l.SurfaceColor(), Stroke: fill, Width: 1.5, DashOn: 4, DashOff: 3}, l.Text
 	case Proposed:
 		return display.Style{Fill: fill.WithAlpha(.1), Stroke: fill, Width: 1.5, DashOn: 4, DashOff: 3}, l.Text
+	case Conflicting:
+		return display.Style{Fill: fill.WithAlpha(.25), Stroke: l.Danger, Width: 2}, l.Text
 	case Removed:
 		return display.Style{Fill: l.Paper, Stroke: l.Dim, Width: 1.5, DashOn: 2, DashOff: 3}, l.Dim
 	case Missing, Lost:

@@ -70,7 +70,7 @@ func (l *Base) DrawExchanges(i int, last inspect.Exchange) {
 func (l *Base) history(i int) ([]inspect.Exchange, []display.Box) {
 	const operationsMax = 3
 	for limit := operationsMax; ; limit-- {
-		history := inspect.RecentExchanges(l.Run, l.Scene.Cursor, consensus.Client(i+1), limit)
+		history := inspect.RecentExchanges(l.Scene, consensus.Client(i+1), limit)
 		space := l.ClientBoxes[i]
 		var spaces [operationsMax]display.Box
 		for k, x := range history {
@@ -90,7 +90,7 @@ func (l *Base) history(i int) ([]inspect.Exchange, []display.Box) {
 func (l *Base) drawConnections() {
 	for i := range l.Clients {
 		client := consensus.Client(i + 1)
-		if n := l.State.Node(inspect.LastExchange(l.Run, l.Scene.Cursor, client).Responder); n != nil {
+		if n := l.State.Node(inspect.LastExchange(l.Scene, client).Responder); n != nil {
 			lane := l.Layout.Route(n.ID, client)
 			style := display.Style{Stroke: l.Dim.WithAlpha(.8), Width: 1.5}
 			if !n.Up {

@@ -70,7 +70,8 @@ func TestPicturesTellTheStory(t *testing.T) {
 		{new(spans.Spans), "paxos-duel/run", "", 50, "prepare 2.N1|accept 1.N5 blue|2.N1", "3.N5"},
 		{new(spans.Spans), "paxos-duel/run", "", 70, "accept 1.N5 blue: rejected|accept 2.N1 red: rejected|3.N5", "chosen"},
 		{new(spans.Spans), "paxos-duel/run", "at 230ms crash n1\n", 300, "down|red|chosen", "waiting"},
-		{new(chain.Chain), "tendermint-lock/run", "", 54, "x=blue|1 of 4 decided|locked|cut off|no block", "x=red"},
+		{new(chain.Chain), "tendermint-lock/run", "", 54, "x=blue|1 of 4 decided|locked|unheard|no block", "x=red"},
+		{new(chain.Chain), "tendermint-lock/run", "at 61ms partition n3\n", 62, "cut off", "unheard"},
 		{new(chain.Chain), "tendermint-lock/run", "", 126, "x=blue|x=red|locked|votes nil|proposed", "Two blocks decided at one height"},
 		{new(chain.Chain), "tendermint-lock/again", unlock, 900, "x=blue|1 of 4 decided|x=red|3 of 4 decided|Two blocks decided at one height", "locked"},
 	} {

@@ -80,7 +80,8 @@ func TestAClientKeepsItsFailureInView(t *testing.T) {
 		630: "append x: failed; x again: ", 800: "append x: failed; x again: offset 2",
 	} {
 		var got []string
-		for _, x := range inspect.RecentExchanges(run, run.CursorAt(ms*consensus.Millisecond), consensus.Client(1), 2) {
+		s := scenetest.SceneAt(run, ms*consensus.Millisecond)
+		for _, x := range inspect.RecentExchanges(&s, consensus.Client(1), 2) {
 			got = append(got, x.Request+": "+x.Response)
 		}
 		scenetest.Expect(t, fmt.Sprintf("at %d ms", ms), strings.Join(got, "; "), want)

@@ -115,7 +115,7 @@ func (log *editLog) cells(n *trace.Node) (cells []rows.Cell) {
 			c.State = rows.Decided
 		case commit.holders.Has(n.ID): // only if a rule is off
 			label := wording.EntryLabel(run, committed)
-			c.State = rows.Missing
+			c.State = rows.Conflicting
 			c.Note = run.Lang.Get("journals.overwrote", "value", label[strings.LastIndexByte(label, ' ')+1:])
 		case edit.Chosen:
 			c.State = rows.Decided

@@ -19,8 +19,9 @@ var Introduction = playback.Introduction{
 // Presenter presents one run of HDFS.
 type Presenter struct {
 	standard.Presenter
-	commits []commit                         // by txid-1; a JournalNode never learns of them
-	exits   [firstJournal]view.History[exit] // by NodeID
+	commits  []commit                         // by txid-1; a JournalNode never learns of them
+	exits    [firstJournal]view.History[exit] // by NodeID
+	refusers [firstJournal]consensus.NodeSet  // by NodeID, at the end of the trace; see exit
 }
 
 // TextVariants returns the wording for NameNodes and JournalNodes.

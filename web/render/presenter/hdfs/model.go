@@ -31,6 +31,7 @@ type exit struct {
 	epoch     consensus.Term
 	fencedBy  consensus.Term // the promise that stopped it; 0 if it just missed a majority
 	skipped   consensus.NodeSet
+	refusers  consensus.NodeSet // the JournalNodes whose refusals of its epoch had arrived
 }
 
 func presenterOf(run *view.Run) *Presenter { return run.Presenter.(*Presenter) }
@@ -55,6 +56,13 @@ func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 	case n == nil || !isNameNode(n.ID):
 	case e.Kind == trace.Boot:
 		p.exits[n.ID].Add(i, exit{})
+		p.refusers[n.ID] = consensus.SetOf()
+	case e.Kind == trace.Term:
+		p.refusers[n.ID] = consensus.SetOf()
+	case e.Kind == trace.Deliver:
+		if info := run.MessageInfo(e.MessageKind()); info != nil && info.Name == "stale epoch" {
+			p.refusers[n.ID].Add(e.Peer)
+		}
 	case e.Kind == trace.Commit:
 		for len(p.commits) < int(min(e.Index(), n.LastIndex())) {
 			txid := consensus.Index(len(p.commits) + 1)
@@ -64,6 +72,7 @@ func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 		x := exit{hasExited: true, epoch: n.Term, skipped: n.Replicas[consensus.FencedReplicas]}
 		if e.Outcome() == fenced {
 			x.fencedBy = consensus.Term(e.A)
+			x.refusers = p.refusers[n.ID]
 		}
 		p.exits[n.ID].Add(i, x)
 	}

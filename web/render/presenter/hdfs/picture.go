@@ -35,15 +35,17 @@ func (l *layout) DrawBackdrop() {
 	}
 }
 
-// DrawLabels keeps the reason for a NameNode's exit on the link by which it came.
+// DrawLabels keeps the reason for a NameNode's exit on the links by which it came.
 func (l *layout) DrawLabels() {
 	l.Group("aria-hidden", "true", "style", "pointer-events:none") // the node's description has the reason
 	for _, id := range nameNodes {
 		if b := l.reasonBox(id); b.W > 0 {
 			style := display.Style{Stroke: l.Danger, Width: 1.5}
-			if lane, ok := l.Lane(firstJournal, id); ok && exitOf(l.Moment(), id).fencedBy > 0 {
-				l.HighlightLane(style, lane)
-				l.Arrowhead(l.Danger, lane.To, lane.DirectionAt(1))
+			for _, journal := range exitOf(l.Moment(), id).refusers.Members() {
+				if lane, ok := l.Lane(journal, id); ok {
+					l.HighlightLane(style, lane)
+					l.Arrowhead(l.Danger, lane.To, lane.DirectionAt(1))
+				}
 			}
 			style.Fill = l.SurfaceColor()
 			l.Rect(style, b.X, b.Y, b.W, b.H, b.H/2)

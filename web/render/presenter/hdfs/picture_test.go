@@ -10,6 +10,7 @@ import (
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
 )
 
@@ -52,6 +53,37 @@ func TestJournalsTellTheirStory(t *testing.T) {
 		scenetest.Expect(t, name, strings.Join(d.Layout.Describe(), "; "), c.segments)
 		if got := narrate.Headline(s.Run, s.Cursor); !strings.Contains(got, c.headline) {
 			t.Errorf("%s: the headline is %q, want %q", name, got, c.headline)
+		}
+	}
+}
+
+// twoWriters has N3 take over and create /b, before N2 tries to create /c.
+const twoWriters = oneFolder + "at 120ms cut n2 > n1\nat 680ms request c2 via n3: mkdir /b\nat 750ms request c1 via n2: mkdir /c\n"
+
+func TestAnEditIsOverwrittenOnceNoJournalHasIt(t *testing.T) {
+	const unfenced = twoWriters + "at 750ms off hdfs.fencing\nat 780ms request c1 via n2: mkdir /d\n"
+	for script, want := range map[string]string{
+		twoWriters:                          "",
+		unfenced:                            "but overwritten",
+		unfenced + "at 780ms cut n2 > n6\n": "",
+	} {
+		s := scenetest.SceneAt(scenetest.Simulate(t, script, consensus.Second), 820*consensus.Millisecond)
+		scenetest.Expect(t, script, inspect.LastExchange(&s, consensus.Client(2)).Problem, want)
+	}
+}
+
+func TestEachRefusalHasAnArrow(t *testing.T) {
+	for fault, want := range map[string]int{"": 3, "at 750ms crash n4\n": 2} {
+		s := scenetest.SceneAt(scenetest.Simulate(t, twoWriters+fault, 2*consensus.Second), 1900*consensus.Millisecond)
+		danger := new(cluster.Picture).Prepare(nil, 900, 400, &s).Danger
+		arrows := 0
+		for _, shape := range scenetest.Shapes(t, new(cluster.Picture), 900, 400, s) {
+			if shape.Op == display.OpPoly && shape.Style.Fill == danger {
+				arrows++
+			}
+		}
+		if arrows != want {
+			t.Errorf("%q: got %d arrows, want %d", fault, arrows, want)
 		}
 	}
 }

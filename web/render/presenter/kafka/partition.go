@@ -86,10 +86,15 @@ func (r *partition) Sets() [2]shape.Set {
 	lang := r.Run.Lang
 	synced := shape.Set{Nodes: r.InSync, Label: lang.Get("symbol.in-sync"), Hue: view.NamedHue("blue")}
 	if r.InSync.Len() < r.Minimum {
-		synced.Label = lang.Get("replicas.too-few", "n", strconv.Itoa(r.InSync.Len()), "needed", strconv.Itoa(r.Minimum))
+		synced.Label = lang.Get("replicas.too-few", "needed", strconv.Itoa(r.Minimum))
 		synced.Hue = view.NamedHue("orange")
 	}
-	return [2]shape.Set{synced, {Nodes: r.Eligible, Label: lang.Get("symbol.eligible"), Hue: view.NamedHue("purple")}}
+
+	eligible := shape.Set{Nodes: r.Eligible, Label: lang.Get("symbol.eligible"), Hue: view.NamedHue("purple")}
+	if r.InSync.Len() > 0 { // these may lead too, and come first
+		eligible.Label = lang.Get("replicas.also-eligible")
+	}
+	return [2]shape.Set{synced, eligible}
 }
 
 // Record returns what to show at an index of a replica's log. The cell is vacant if there is nothing.
@@ -130,10 +135,12 @@ func (r *partition) Record(n *trace.Node, i consensus.Index) rows.Cell {
 		return gone(tail.Cells[k], "replicas.truncated")
 	}
 
+	// The leader has no copy to strike through, even if the record is lost everywhere.
 	for _, e := range r.absent {
 		if n == r.Leader && e.Index() == i {
 			hash := consensus.Hash([]byte(r.Run.Text(e.TextID())))
-			return gone(trace.Cell{Client: e.Peer, Seq: e.Seq(), Hash: uint32(hash), HasEntry: true}, "rows.missing")
+			c := trace.Cell{Client: e.Peer, Seq: e.Seq(), Hash: uint32(hash), HasEntry: true}
+			return rows.Cell{Entry: c, State: rows.Missing, Text: wording.EntryLabel(r.Run, c), Note: r.Run.Lang.Get("rows.missing")}
 		}
 	}
 	return rows.Cell{}

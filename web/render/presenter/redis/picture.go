@@ -62,9 +62,14 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	top := max(0, spare-100*unit) / 2
 	tierStep := tierDistance*unit + gap
 
+	cellWidthMin := 42 * scale
+	if w >= rows.WideWidth { // its text is large enough to shrink
+		cellWidthMin = 33 * scale
+	}
+
 	column := width / float64(max(monitorCount, serverCount))
 	l := &layout{Base: rows.Base{Drawing: d, Scale: scale}, monitors: monitorCount}
-	l.Columns = int(display.Clamp(column/(42*scale), 2, 4))
+	l.Columns = int(display.Clamp(column/cellWidthMin, 2, 4))
 	l.NodeRadius = min(16*unit, column/4)
 	l.RadiusX, l.RadiusY = width/2, h/2
 	l.Center = display.Pt(w/2, top+monitorY*unit+tierStep/2)

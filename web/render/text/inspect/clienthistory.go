@@ -169,8 +169,8 @@ type Exchange struct {
 }
 
 // LastExchange returns a client's last request before the cursor, or the zero value if there is none.
-func LastExchange(run *view.Run, at view.Cursor, client consensus.NodeID) Exchange {
-	if last := RecentExchanges(run, at, client, 1); len(last) > 0 {
+func LastExchange(s *view.Scene, client consensus.NodeID) Exchange {
+	if last := RecentExchanges(s, client, 1); len(last) > 0 {
 		return last[0]
 	}
 	return Exchange{}
@@ -178,7 +178,8 @@ func LastExchange(run *view.Run, at view.Cursor, client consensus.NodeID) Exchan
 
 // RecentExchanges returns up to limit of a client's requests before the cursor, oldest first. It picks the last one, then
 // those involved in the latest anomaly, then absent writes, and then the most recent.
-func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, limit int) (exchanges []Exchange) {
+func RecentExchanges(s *view.Scene, client consensus.NodeID, limit int) (exchanges []Exchange) {
+	run, at := s.Run, s.Cursor
 	requests := run.Index.RequestsOf(client)
 	count := sort.Search(len(requests), func(i int) bool { return int(run.Index.Requests[requests[i]].InvokeEvent) >= at.Events })
 	if count == 0 {
@@ -210,12 +211,10 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 
 	slices.SortFunc(picked, func(a, b *view.RequestRecord) int { return int(a.InvokeEvent) - int(b.InvokeEvent) })
 
-	// Unless the stage shows it anyway, a missing write is marked only after an anomaly. Lessons ask what the next read returns.
-	marksMissing := shape.Of(run).Traits().StageShowsLogs || len(run.Anomalies(at)) > 0
 	for _, r := range picked {
 		x := describeExchange(run, at, describeRequest(run, *r, at))
-		if fate := run.Fate(at.Events, client, r.Seq); view.IsAbsent(fate) && (fate != trace.FateMissing || marksMissing) {
-			x.Problem = run.Lang.Get("label." + fate.String())
+		if problem := writeProblem(s, r); problem != "" {
+			x.Problem = problem
 		} else if x.Responder == consensus.None && lacksReplicas(run, at, r) {
 			x.Problem = run.Lang.Get("label.rejected")
 			x.IsAllowed = true
@@ -225,6 +224,30 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 
 	// A request with a failed attempt may have become two exchanges, so the limit is applied again.
 	return exchanges[max(0, len(exchanges)-limit):]
+}
+
+// writeProblem returns a few words on what has gone wrong with a write since it was acknowledged, or "".
+func writeProblem(s *view.Scene, r *view.RequestRecord) string {
+	run, at := s.Run, s.Cursor
+
+	// Lessons ask what becomes of a missing write. So until an anomaly reveals it, it is marked only if the stage shows it
+	// anyway, and no question is open.
+	fate := run.Fate(at.Events, r.Client, r.Seq)
+	isOnStage := shape.Of(run).Traits().StageShowsLogs && !s.HidesAnswers
+	if fate == trace.FateMissing && !isOnStage && len(run.Anomalies(at)) == 0 {
+		return ""
+	}
+
+	if auditor, ok := shape.Of(run).(shape.WriteAuditor); ok && fate >= trace.FateConfirmed {
+		m := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
+		if problem := auditor.WriteProblem(m, r.Client, r.Seq); problem != "" {
+			return problem
+		}
+	}
+	if view.IsAbsent(fate) {
+		return run.Lang.Get("label." + fate.String())
+	}
+	return ""
 }
 
 // splitAtFailure returns the exchange of a request. If an attempt has failed, it returns that failure and any retry

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/trace"
 	"parley/live/frame"
+	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
@@ -133,7 +134,7 @@ at 0s request c1 via n2: set x old
 at 100ms request c1 via n1: set x new
 at 200ms request c2 via n3: get x`)
 		for i, problem := range want {
-			if got := inspect.LastExchange(run, run.CursorAt(end), consensus.Client(i+1)).Problem; got != problem {
+			if got := inspect.LastExchange(&view.Scene{Run: run, Cursor: run.CursorAt(end)}, consensus.Client(i+1)).Problem; got != problem {
 				t.Errorf("%s: C%d is labeled %q, want %q", fault, i+1, got, problem)
 			}
 		}

@@ -59,6 +59,12 @@ type Grouper interface {
 	Sets(m Moment) [2]Set
 }
 
+// A WriteAuditor is a Shape whose leader does not store the log, so a write's trace.Fate doesn't say which of the two lacks it.
+type WriteAuditor interface {
+	// WriteProblem returns a few words on what is wrong with an acknowledged request, or "" if its fate says enough.
+	WriteProblem(m Moment, client consensus.NodeID, seq uint32) string
+}
+
 // Traits are the presentation choices that follow from an algorithm's properties.
 type Traits struct {
 	IsKeyed         bool // columns are keys rather than log positions, so no Pick or Violation refers to them
