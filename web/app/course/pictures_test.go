@@ -423,23 +423,57 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 		{"why-kafka", "gone", false, []string{"lost"}},
 		{"why-paxos-proposer-disk", "reused", false, []string{"wants blue"}}, // the request for red was lost in the crash
 	} {
-		p := pagetest.NewVisitor(t, pagetest.Storage{})
-		p.SetPlatform(&oneLesson{bundle: lesson.Bundle(published.Lessons[c.lesson])})
-		p.StartWith("learn/" + c.lesson)
-		p.Player.ReducedMotion = true
-		l := p.Load().Course.Lesson()
-		i := slices.IndexFunc(l.Plan.Steps, func(s lesson.Step) bool { return s.ID == c.step })
-		p.Acted(func() { l.GoTo(i) })
-		p.Until("the step", func() bool { return l.Place() != nil && !l.IsMoving() })
-		if c.isAnswered {
-			p.Acted(l.Advance)
-		}
-		part := lessonStage(p.Fold, l.Plan.Steps[i].Kind, true)[0]
-		shapes := scene.Draw(part.name, p.Scene(p.Side()), part.w, part.h).Shapes
+		shapes := drawStep(t, c.lesson, lesson.Bundle(published.Lessons[c.lesson]), c.step, c.isAnswered, true)
 		for _, text := range c.want {
 			if !slices.ContainsFunc(shapes, func(s display.Shape) bool { return strings.HasSuffix(" "+s.Text, " "+text) }) {
 				t.Errorf("%s, step %s: the picture does not say %q", c.lesson, c.step, text)
 			}
+		}
+	}
+}
+
+// drawStep returns the main picture of a lesson's step, at rest.
+func drawStep(t *testing.T, name, bundle, step string, isAnswered, isPhone bool) []display.Shape {
+	t.Helper()
+	p := pagetest.NewVisitor(t, pagetest.Storage{})
+	p.SetPlatform(&oneLesson{bundle: bundle})
+	p.StartWith("learn/" + name)
+	p.Player.ReducedMotion = true
+	l := p.Load().Course.Lesson()
+	i := slices.IndexFunc(l.Plan.Steps, func(s lesson.Step) bool { return s.ID == step })
+	p.Acted(func() { l.GoTo(i) })
+	p.Until("the step", func() bool { return l.Place() != nil && !l.IsMoving() })
+	if isAnswered {
+		p.Acted(l.Advance)
+	}
+	part := lessonStage(p.Fold, l.Plan.Steps[i].Kind, isPhone)[0]
+	return scene.Draw(part.name, p.Scene(p.Side()), part.w, part.h).Shapes
+}
+
+func TestPicturesAgreeWithTheirCards(t *testing.T) {
+	published, err := sitegen.Published(content.Files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		lesson, step string
+		isAnswered   bool
+		shows, hides string // parts of labels
+	}{
+		{"quorums", "fast", false, "2 needed", "promises"},
+		{"generals", "two", true, "Byzantine", "caught"},
+		{"generals", "proof", false, "caught lying", "a third or more"},
+		{"kafka", "next", true, "commits need 2", "missing"},
+		{"hdfs", "unfenced", false, "but not on N3", "missing"},
+		{"redis", "three", false, "but missing", "lost"},
+		{"redis", "left", false, "only here", "missing"},
+		{"redis", "left", true, "but lost", "+1"},
+		{"redis", "safe", false, "not on N6", "missing"},
+	} {
+		shapes := drawStep(t, c.lesson, lesson.Bundle(published.Lessons[c.lesson]), c.step, c.isAnswered, false)
+		labels := strings.Join(slices.Sorted(maps.Keys(scenetest.LabelsOf(shapes))), "|")
+		if !strings.Contains(labels, c.shows) || strings.Contains(labels, c.hides) {
+			t.Errorf("%s, step %s: got %q, want %q without %q", c.lesson, c.step, labels, c.shows, c.hides)
 		}
 	}
 }

@@ -101,6 +101,7 @@ func TestALessonShowsTheOptionsOfEachRun(t *testing.T) {
 		"kafka/7":       "Kafka[{1 acks: 1 true} {2 min.insync.replicas: 2 false}]",
 		"kafka/9":       "Raft[]",
 		"asked-twice/6": "Raft[{ Rule off: Apply each request once true}]",
+		"quorums/3":     "Multi-Paxos[{2 Phase-2 quorum: 2 of 5 true}]",
 		"lock":          "[]",
 		"cassandra/5":   "Quorum replication[{off Blocking read repair: off true}]",
 		"cassandra/7":   "Quorum replication[{on Blocking read repair: on false}]",
