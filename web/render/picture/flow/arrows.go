@@ -2,6 +2,7 @@ package flow
 
 import (
 	"math"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -14,11 +15,14 @@ import (
 type arrow struct {
 	message uint32
 	route
-	hue     int
-	isFaded bool // it came too late to count
-	isLost  bool
-	isOpen  bool // it has not been handled yet
+	progress float64 // the share of the route that is drawn
+	hue      int
+	isFaded  bool // it came too late to count
+	isLost   bool
+	isOpen   bool // it has not been handled yet
 }
+
+func (a *arrow) tip() display.Point { return a.at(a.progress) }
 
 // boxOf returns where a step is on the surface. For a step far outside the window, it estimates the height.
 func (d *drawing) boxOf(index int) display.Box {
@@ -49,11 +53,21 @@ func (d *drawing) boxOf(index int) display.Box {
 	return b
 }
 
-// port returns the point on a step's frame that faces x: at the bottom if side is 1, and at the top if it is -1.
-func port(b display.Box, x, side float64) display.Point {
-	inset := cornerRadius(b) * .3
+// port returns the point on the frame b of a node's step that faces x: at the bottom if side is 1, and at the top if it
+// is -1. It stays near the node's lifeline, or else an arrow between two wide labels would point backward.
+func (d *drawing) port(b display.Box, node consensus.NodeID, x, side float64) display.Point {
+	const reachShare = .3 // of the distance between lifelines
+	radius := cornerRadius(b)
 	center := b.Center()
-	return display.Pt(center.X+math.Copysign(b.W/2-inset, x-center.X), center.Y+side*(b.H/2-inset))
+	if b.W <= 2*dotRadius {
+		inset := radius * .3
+		return display.Pt(center.X+math.Copysign(b.W/2-inset, x-center.X), center.Y+side*(b.H/2-inset))
+	}
+
+	// On the rounded corner, an arrow would have to pass behind the next label of the row.
+	corner := center.X + math.Copysign(b.W/2-radius*.7, x-d.x(node))
+	reach := d.grid.pitch * reachShare
+	return display.Pt(display.Clamp(corner, d.x(node)-reach, d.x(node)+reach), center.Y+side*b.H/2)
 }
 
 // startOf returns where the arrow of a message begins, if it points toward x.
@@ -70,7 +84,7 @@ func (d *drawing) startOf(message uint32, x float64) display.Point {
 	if a.StartsAbove {
 		return display.Pt(d.x(d.Run.Event(sent).Node), b.Y-rowGap)
 	}
-	return port(b, x, 1)
+	return d.port(b, d.Run.Event(sent).Node, x, 1)
 }
 
 // arrows returns the messages that begin or end near the window, and those that wait for manual delivery.
@@ -108,10 +122,10 @@ func (d *drawing) arrows() (all []arrow) {
 
 		a := d.openArrow(f.ID, progress)
 		if f.Held && d.Scene.Movers.Len() == 0 && !d.Scene.IsStill { // there is no button to lead to
-			a.to = a.from.Add(d.stub(f).Times(progress))
+			a.route = route{from: a.from, to: a.from.Add(d.stub(f))}
 		}
 		all = append(all, a)
-		if tip := display.BoxAround(a.to, display.Pt(8, 8)); tip.Overlaps(d.window) {
+		if tip := display.BoxAround(a.tip(), display.Pt(8, 8)); tip.Overlaps(d.window) {
 			d.targets = append(d.targets, target{Box: tip, pick: view.Pick{Message: f.ID}})
 		}
 	}
@@ -155,18 +169,29 @@ func (d *drawing) drawRoutine() {
 	}
 }
 
-// labelsBetween returns the frames of the labels in the rows between two steps, or nil if the steps are far apart.
-func (d *drawing) labelsBetween(from, to int) (labels []display.Box) {
-	const stepsMax = 12
-	if from == sequence.NoStep || to-from > stepsMax {
+// obstacles returns the labels that a message could pass behind on its way down to a row, or nil if that is far.
+func (d *drawing) obstacles(message uint32, lastRow int) (labels []display.Box) {
+	const rowsMax = 8
+	a := d.diagram.Arrow(message)
+	if a.From == sequence.NoStep {
 		return nil
 	}
-	steps := d.diagram.Steps
-	for i := from + 1; i < to; i++ {
-		if s := &steps[i]; s.Row > steps[from].Row && s.Row < steps[to].Row && !s.IsBand() {
-			if b := d.boxOf(i); b.W > 2*dotRadius {
-				labels = append(labels, b)
-			}
+	firstRow := max(d.fold, d.diagram.Steps[a.From].Row)
+	if lastRow-firstRow > rowsMax {
+		return nil
+	}
+
+	// Compare boxes, not steps: a silent step shares the label of another.
+	var goal display.Box
+	if a.To != sequence.NoStep && a.To < d.stepCount {
+		goal = d.boxOf(a.To)
+	}
+	start := d.boxOf(a.From)
+	for i, end := d.stepsAbove(firstRow), d.stepsAbove(lastRow+1); i < end; i++ {
+		b := d.boxOf(i)
+		isLabel := b.W > 2*dotRadius && !d.diagram.Steps[i].IsBand()
+		if isLabel && b != start && b != goal && !slices.Contains(labels, b) {
+			labels = append(labels, b)
 		}
 	}
 	return labels
@@ -175,11 +200,14 @@ func (d *drawing) labelsBetween(from, to int) (labels []display.Box) {
 // closedArrow returns a message that ends at step to.
 func (d *drawing) closedArrow(message uint32, to, hue int, isFaded bool) arrow {
 	sent, _ := d.Run.MessageEvents(message)
-	b := d.boxOf(to)
-	straight := route{from: d.startOf(message, b.Center().X), to: port(b, d.x(d.Run.Event(sent).Node), -1)}
+	s := &d.diagram.Steps[to]
+	straight := route{
+		from: d.startOf(message, d.x(s.Column)),
+		to:   d.port(d.boxOf(to), s.Column, d.x(d.Run.Event(sent).Node), -1),
+	}
 	return arrow{
-		message: message, route: straight.around(d.labelsBetween(d.diagram.Arrow(message).From, to)),
-		hue: hue, isFaded: isFaded, isLost: d.diagram.Steps[to].Kind == sequence.Loss,
+		message: message, route: straight.around(d.obstacles(message, s.Row)), progress: 1,
+		hue: hue, isFaded: isFaded, isLost: s.Kind == sequence.Loss,
 	}
 }
 
@@ -190,8 +218,11 @@ func (d *drawing) openArrow(message uint32, progress float64) arrow {
 	if len(d.moves) > 0 {
 		goal.Y = max(goal.Y, d.bottom())
 	}
-	from := d.startOf(message, goal.X)
-	return arrow{message: message, route: route{from: from, to: display.Lerp(from, goal, progress)}, hue: messageHue(d.Run, message), isOpen: true}
+	straight := route{from: d.startOf(message, goal.X), to: goal}
+	return arrow{
+		message: message, route: straight.around(d.obstacles(message, d.rowCount-1)), progress: progress,
+		hue: messageHue(d.Run, message), isOpen: true,
+	}
 }
 
 func (d *drawing) arrowStyle(a *arrow) display.Style {
@@ -215,10 +246,11 @@ func (d *drawing) drawShafts(all []arrow) {
 		a := &all[i]
 		height := max(a.to.Y-a.from.Y, 1)
 		start := max(0, (d.window.Y-a.from.Y)/height)
-		end := min(1, (d.bottom()-a.from.Y)/height)
-		if start < end && a.bend != 0 {
-			d.Poly(d.arrowStyle(a), display.Open, a.points()...)
-		} else if start < end {
+		end := min(a.progress, (d.bottom()-a.from.Y)/height)
+		isInWindow := a.from.Y < d.bottom() && a.tip().Y > d.window.Y
+		if isBent := a.sharpness > 0; isBent && isInWindow {
+			d.Poly(d.arrowStyle(a), display.Open, a.points(a.progress)...)
+		} else if !isBent && start < end {
 			from := display.Lerp(a.from, a.to, start)
 			to := display.Lerp(a.from, a.to, end)
 			d.Line(d.arrowStyle(a), from.X, from.Y, to.X, to.Y)
@@ -236,11 +268,11 @@ func (d *drawing) drawEnds(all []arrow) {
 		if d.window.DistanceTo(a.from) == 0 {
 			d.Circle(fill, a.from, 2.5)
 		}
-		if d.window.DistanceTo(a.to) < 1 && !a.isLost && a.from.DistanceTo(a.to) > headLength {
-			direction := a.to.Sub(a.at(.97)).Unit()
-			back := a.to.Sub(direction.Times(headLength))
+		if tip := a.tip(); d.window.DistanceTo(tip) < 1 && !a.isLost && a.from.DistanceTo(tip) > headLength {
+			direction := tip.Sub(a.at(.97 * a.progress)).Unit()
+			back := tip.Sub(direction.Times(headLength))
 			side := direction.TurnRight().Times(headWidth)
-			d.Poly(fill, display.Closed, a.to, back.Add(side), back.Sub(side))
+			d.Poly(fill, display.Closed, tip, back.Add(side), back.Sub(side))
 		}
 	}
 }

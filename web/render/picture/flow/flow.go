@@ -165,9 +165,6 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	}
 	p.index(s)
 	g := newGrid(w, s.Run.NodesAfter(s.Cursor.Events))
-	if !s.IsBesideStory {
-		g = g.withAside(labelPitchMin)
-	}
 	p.setGrid(g)
 	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
 		p.selected = selected

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
@@ -282,11 +283,43 @@ func (p *Picture) shareLabels(r *row, steps []sequence.Step) {
 	}
 }
 
-// wordsOf implements [sequence.Diagram.Words]. A faded arrow is enough to say that a message is late.
+// wordsOf implements [sequence.Diagram.Words]. A faded arrow is enough to say that a message is late, unless it reports a
+// new value: on the label of a proposal, it would look as if the proposer had ignored that value.
 func wordsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) []string {
 	c := captionOf(run, d, s)
+	words := slices.Concat(c.causes, []string{c.title}, c.details)
 	late := run.Lang.Say(spec.LabelLate)
-	return slices.DeleteFunc(slices.Concat(c.causes, []string{c.title}, c.details), func(text string) bool { return text == "" || text == late })
+	saysLate := c.isLate && reportsNewValue(run, s.Cause)
+	return slices.DeleteFunc(words, func(text string) bool { return text == "" || text == late && !saysLate })
+}
+
+// reportsNewValue reports whether a message is a promise with a value that its receiver may not have considered in that ballot.
+func reportsNewValue(run *view.Run, message uint32) bool {
+	const eventsMax = 256
+	_, arrival := run.MessageEvents(message)
+	if arrival < 0 {
+		return false
+	}
+
+	promise := run.Event(arrival)
+	info := run.MessageInfo(promise.MessageKind())
+	reported := run.Index.Message(message).Payload
+	isReport := info != nil && (info.Payload == spec.PayloadSlots || info.Payload == spec.PayloadRegister)
+	if !isReport || reported.Count == 0 {
+		return false
+	}
+	if reported.Count > 1 { // the index has only the first value
+		return true
+	}
+
+	for i := max(0, arrival-eventsMax); i < arrival; i++ {
+		e := run.Event(i)
+		isInBallot := (e.Kind == trace.Send || e.Kind == trace.Deliver) && e.Node == promise.Node && e.Term == promise.Term
+		if m := run.Index.Message(e.ID); isInBallot && m != nil && m.Payload == reported {
+			return false
+		}
+	}
+	return true
 }
 
 // stack adds lines below the cell's contents, centered on x.
