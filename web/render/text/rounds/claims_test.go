@@ -259,9 +259,13 @@ func checkSentence(t *testing.T, s *Story, g group, l Line) {
 	}
 }
 
-// wasCutOff reports whether the owner of a round never had a quorum within reach.
+// wasCutOff reports whether the owner of a round never had a quorum within reach, or had none when it gave up.
 func (w witness) wasCutOff(r *round) bool {
 	w.r, w.line.Owner = r, r.owner
+	if r.ending != nil && !w.reaches(w.run.State(w.closedAt(r)), func(*trace.Node) bool { return true }) {
+		return true
+	}
+
 	last := end(w.Story, r)
 	repairs := []trace.Kind{trace.Boot, trace.Wake, trace.Heal, trace.Partition, trace.Parameter, trace.Byzantine}
 	for i := r.first + 1; i < last; i++ {

@@ -81,7 +81,9 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 
 	followsElection := r.first < d.lastElection[d.scope(slot)]
 	followsDeletion := d.find(entryKey(Deletion, slot, c)).beginsAfter(r.first)
-	if d.followsFault(r, n) || followsElection || followsDeletion {
+	// Above a read, the mark would claim that the node had the entry when it answered.
+	followsRead := r.isKnown && !r.nodes.Has(n.ID) && r.first < d.servedAt[n.ID]
+	if d.followsFault(r, n) || followsElection || followsDeletion || followsRead {
 		r = d.resume(r)
 		if r.isKnown {
 			r.hadIt = r.nodes.Minus(consensus.SetOf(n.ID))

@@ -78,7 +78,7 @@ type facts struct {
 
 	isOpen, isHidden, isContinued bool
 
-	isCutOff     bool // the owner could not reach a quorum when the line began; see watchReach
+	isCutOff     bool // the owner could not reach a quorum when the line began, or when it yielded; see watchReach
 	isRetried    bool // the response answers a retry that has given the request a new start
 	isFromRecord bool // of a request: the answer repeats what an earlier line has decided
 
@@ -148,6 +148,7 @@ type reader struct {
 	voters   *spec.Quorums // the last result of quorums, which rounds share
 
 	awokeAt      [consensus.NodesMax + 1]int // each node's latest Boot or Wake
+	servedAt     [consensus.NodesMax + 1]int // the event at which each node last answered a read
 	mayReconnect bool                        // an event of this moment may have brought a quorum within reach
 
 	bands        int // counts the events that may have a band
@@ -488,6 +489,13 @@ func (d *reader) abandon(n *trace.Node, slot consensus.Index, reason *trace.Even
 		if r.kind == Election || d.grammar.HasPhases {
 			r.ending = reason
 		}
+
+		// A rival is not to blame if a fault has kept the round from a quorum.
+		yields := reason != nil && reason.Kind == trace.Rule && d.meaning(reason) == Yields
+		if yields && !r.isQuorum(r.nodes.Union(r.refusers)) && d.isCutOff(r) {
+			r.isCutOff = true
+		}
+
 		if r.phase1 != nil {
 			d.edit(r.phase1).sequel = failure
 		}

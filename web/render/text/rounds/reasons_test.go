@@ -231,3 +231,14 @@ at 70ms request c2 via n3: propose 1 blue
 at 150ms request c2 via n3: propose 1 green
 `, "propose blue: C2 gets “chosen: red” [", "propose green: C2 gets “chosen: red”. It was chosen earlier")
 }
+
+func TestACopyAfterAStaleReadHasItsOwnLine(t *testing.T) {
+	for _, engine := range []string{"raft", "multipaxos"} {
+		script := "engine " + engine + "\n" + readScript(t, "later-copy-hides-a-stale-read")
+		expectLines(t, script, "C1 gets “ok” [N1, N2] no", "get x: C2 gets “1”", "N3 catches up")
+	}
+}
+
+func TestACutOffProposerBlamesNoRival(t *testing.T) {
+	expectLines(t, readScript(t, "cut-off-proposer-yields"), "accept 1.N1 · red: 2 of 5, not chosen. N1 can’t reach a quorum")
+}

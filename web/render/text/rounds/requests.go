@@ -108,6 +108,7 @@ func (d *reader) answer(n *trace.Node, e *trace.Event) {
 			r = d.resume(r)
 		}
 		d.edit(r)
+		d.servedAt[n.ID] = d.nextEvent
 		r.isKnown = true
 		r.reason = d.steps[n.ID].reason
 		if e.Lie() != spec.Honest {
