@@ -36,3 +36,8 @@ func TestTasksAreSolvedOnTheBoard(t *testing.T) {
 	p = openLessonAt(t, "highest-ballot", "highest")
 	pagetest.Expect(t, "solid cells that give the answer away", countCells(p.Screen().Board, isChosen), 0)
 }
+
+func TestAProposerHasNoCrown(t *testing.T) {
+	p := openLessonAt(t, "highest-ballot", "why")
+	pagetest.Expect(t, "the state of N1", p.Screen().Board.Rows[0].State, "candidate")
+}

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/text/feedback"
 )
@@ -32,7 +33,7 @@ func (c *Board) follow(q *Question, st *trace.State) {
 		switch role := run.Role(n.Role); {
 		case !n.Up:
 			row.State = cmp.Or(row.State, "down")
-		case role.IsLeader:
+		case sequence.IsLeading(role):
 			row.State = "leader"
 		case role.CollectsVotes:
 			row.State = "candidate"
