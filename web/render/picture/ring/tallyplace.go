@@ -96,6 +96,7 @@ const (
 	boxlessCost   = 200  // for showing only the words
 	linkCost      = 250  // in a small ring, for covering the very messages that are counted
 	countOnlyCost = 400  // for leaving out the value too
+	valueOnlyCost = 700  // for leaving the count to the boxes
 	wordlessCost  = 1000 // for showing only the boxes, which a reader can't interpret
 	doubtCost     = 1200 // for leaving in doubt whose it is
 	middleWeight  = .3   // for each pixel from the middle of its nodes
@@ -174,6 +175,9 @@ func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
 	isCounting := !q.IsRemark && (!q.IsComplete || q.IsVoid)
 	if isCounting && len(parts) == 2 && strings.ContainsAny(parts[0], ":：") {
 		add([][]string{parts[1:], display.SplitInTwo(parts[1])}, withoutBoxes, countOnlyCost)
+		if q.Needed > 0 && !q.IsComplete {
+			add([][]string{parts[:1]}, withBoxes, valueOnlyCost)
+		}
 	}
 	return forms
 }
