@@ -35,17 +35,20 @@ func TestArrowsPointTowardTheirReceivers(t *testing.T) {
 
 func TestArrowsPassBehindNoLabel(t *testing.T) {
 	for name, script := range map[string]string{
-		"one ballot": oneBallot, "no-leader": readLessonRun(t, "no-leader"), "split-vote": readLessonRun(t, "split-vote"),
+		"one ballot": oneBallot, "race": readScenario(t, "../lessons/no-leader/race.txt"), "split-vote": readLessonRun(t, "split-vote"),
 	} {
-		s := sceneAt(t, script, 400*ms)
-		for _, width := range []float64{760, 956} {
-			arrows, labels := flow.Geometry(width, 4000, &s)
+		for _, c := range []struct {
+			width float64
+			at    consensus.Time
+		}{{760, 400 * ms}, {956, 400 * ms}, {956, 21*ms + ms/2}, {956, 48 * ms}} { // early on, messages are in flight
+			s := sceneAt(t, script, c.at)
+			arrows, labels := flow.Geometry(c.width, 4000, &s)
 			isHidden := func(p display.Point) bool {
 				return slices.ContainsFunc(labels, func(b display.Box) bool { return b.Grown(-1).DistanceTo(p) == 0 })
 			}
 			for _, a := range arrows {
 				if slices.ContainsFunc(a.Points, isHidden) {
-					t.Errorf("%s at a width of %v: %q from %v", name, width, wording.SentLabel(s.Run, a.Message).Text, a.Points[0])
+					t.Errorf("%s %+v: %q from %v", name, c, wording.SentLabel(s.Run, a.Message).Text, a.Points[0])
 				}
 			}
 		}
