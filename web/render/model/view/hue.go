@@ -148,10 +148,12 @@ func (x *Index) rankBallot(run *Run, e *trace.Event) {
 	if !run.traits.hasBallots || !run.traits.anyNodeProposes {
 		return
 	}
+
+	proposer := run.headState.Node(run.Protocol.Proposer(e.Term))
 	var oldest *RequestRecord
 	for k, client := range run.headState.Clients {
 		r := x.FindRequest(consensus.Client(k+1), client.Seq)
-		waitsForProposer := r != nil && client.HasRequest && client.AskedNode == run.Protocol.Proposer(e.Term)
+		waitsForProposer := r != nil && proposer != nil && IsHandling(proposer, &client)
 		if waitsForProposer && (oldest == nil || r.InvokeEvent < oldest.InvokeEvent) {
 			oldest, x.valueHues.ballots[e.Term] = r, r.hue
 		}

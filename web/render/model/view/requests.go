@@ -222,3 +222,9 @@ func (run *Run) IsSingleDecision(st *trace.State) bool {
 	}
 	return !hasLoad && st.NodesWhere(hasLaterSlot).Len() == 0 && !slices.ContainsFunc(run.Index.Requests, isOtherCommand)
 }
+
+// IsHandling reports whether a client waits for a node that has not lost the request in a crash.
+func IsHandling(n *trace.Node, client *trace.ClientState) bool {
+	wasLostInCrash := client.EarlierAttempts == 0 && client.InvokedAt < n.UpOrDownSince
+	return client.HasRequest && client.AskedNode == n.ID && !wasLostInCrash
+}

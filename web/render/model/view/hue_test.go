@@ -1,0 +1,28 @@
+package view_test
+
+import (
+	"testing"
+
+	"parley/consensus"
+	"parley/web/render/model/view"
+	"parley/web/render/model/view/viewtest"
+)
+
+func TestBallotHueIgnoresARequestLostInACrash(t *testing.T) {
+	r := viewtest.Open(t, `engine synod
+nodes 3
+clients 2
+latency 10ms jitter 0s patience 10s
+at 0s request c1 via n1: propose 1 red
+at 15ms crash n1
+at 15ms restart n1
+at 60ms request c2 via n1: propose 1 blue
+`).Until(75 * consensus.Millisecond)
+
+	for at, value := range map[consensus.Time]string{14: "red", 74: "blue"} {
+		state := r.Run.State(r.Run.CountEventsUntil(at * consensus.Millisecond))
+		if got := r.Run.BallotHue(state.Node(1).Term); got != view.NamedHue(value) {
+			t.Errorf("the ballot for %s has hue %d", value, got)
+		}
+	}
+}
