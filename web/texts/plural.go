@@ -14,6 +14,10 @@ func (l *Language) Plural(subjects, predicate string) string {
 	if refusal, ok := pluralRefusal(predicate); ok {
 		return subjects + " " + refusal
 	}
+	if reaction, ok := pluralReaction(predicate); ok {
+		return subjects + " " + reaction
+	}
+
 	sentences := []string{predicate}
 	if !strings.Contains(predicate, "“") {
 		sentences = strings.Split(predicate, ". It ")
@@ -57,6 +61,21 @@ func pluralRefusal(predicate string) (string, bool) {
 	}
 	words[0] = pluralVerb(words[0])
 	return strings.ReplaceAll(strings.Join(words, " "), " its ", " their ") + ": " + reason, true
+}
+
+// pluralReaction returns the plural of a predicate that says what has happened to the subject, and then what it does. The
+// past tense has no number, and the rest stays singular: "timed out: each starts an election."
+func pluralReaction(predicate string) (string, bool) {
+	for _, joint := range [...]struct{ singular, plural string }{{": it ", ": each "}, {". It ", ". Each "}} {
+		cause, reaction, hasReaction := strings.Cut(predicate, joint.singular)
+		words := strings.Split(cause, " ")
+		isPast := strings.HasSuffix(words[0], "ed")
+		hasNumber := hasSecondClause(words) || slices.Contains(words, "its")
+		if hasReaction && isPast && !hasNumber && !strings.Contains(cause, "“") {
+			return cause + joint.plural + reaction, true
+		}
+	}
+	return "", false
 }
 
 // hasSecondClause reports whether an English predicate may refer to its subject again, with a pronoun or a second verb.

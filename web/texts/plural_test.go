@@ -17,6 +17,9 @@ func TestPlural(t *testing.T) {
 		{English, "crashes. It loses its memory.", "A and B crash. They lose their memory."},
 		{English, "already has all entries.", "A and B already have all entries."},
 		{English, "steps down and becomes a follower.", "Each of A and B steps down and becomes a follower."},
+		{English, "timed out: it votes for itself.", "A and B timed out: each votes for itself."},
+		{English, "timed out. It stays in term 1.", "A and B timed out. Each stays in term 1."},
+		{English, "missed its turn. It waits.", "Each of A and B missed its turn. Each waits."},
 		{"zh", "不投票：它已经投过了。", "A and B 不投票：它们已经投过了。"},
 	} {
 		if got := For(c.code).Plural("A and B", c.predicate); got != c.want {

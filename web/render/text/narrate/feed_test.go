@@ -41,7 +41,7 @@ func TestStoryOfALesson(t *testing.T) {
 	at := 0
 	for _, want := range []string{
 		"5 nodes start. There is no leader yet.\n",
-		"N4 timed out waiting for a leader: it starts an election in term 1 and votes for itself. [Start an election after a timeout]\n",
+		"N4 timed out waiting for a leader: each starts an election in term 1 and votes for itself. [Start an election after a timeout]\n",
 		" for N4 in term 1. [One vote per term]\n",
 		"does not vote for N4",
 		"N4 becomes the leader of term 1 with 3 of 5 votes. [A majority elects the leader]\n",
