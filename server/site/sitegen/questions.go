@@ -175,7 +175,12 @@ func (v *questionView) addRun(ctx context.Context, b *builder, r *questionRun) e
 		if err := v.addToComparison(ctx, b, basePath+"-end", *r); err != nil {
 			return err
 		}
-		r.Timeline = nil // the comparison shows it
+
+		// The comparison shows the rest of the run. Beside the prediction, it could contradict the answer.
+		r.Timeline = nil
+		if r.Choices != nil {
+			r.Figure.Until = scenario.FormatSpan(r.Answered)
+		}
 	}
 	switch {
 	case v.FirstRun == nil:

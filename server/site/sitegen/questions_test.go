@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"parley/consensus/catalog"
 	"parley/consensus/raft"
@@ -254,5 +255,29 @@ func TestQuestionPages(t *testing.T) {
 	}
 	if recording, err := replay.ReadLink(address.Code); err != nil || len(recording.Script.Markers) != 4 {
 		t.Errorf("its run has the markers %v: %v", recording.Script.Markers, err)
+	}
+}
+
+// N3 steps down "and nobody replaces it". Only the comparison goes on to the later elections.
+func TestPredictionOfAFailureStopsAtItsAnswer(t *testing.T) {
+	f, _ := changed(t, "cloudflare", "", "")
+	site, err := f.Build(t.Context(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	moment := func(pattern, unit string) time.Duration {
+		match := regexp.MustCompile(pattern).FindSubmatch(site["why/cloudflare.html"])
+		if match == nil {
+			t.Fatalf("the page has no %s", pattern)
+		}
+		d, _ := time.ParseDuration(string(match[1]) + unit)
+		return d
+	}
+
+	answered := moment(`data-answered="(\d+)"`, "ns")
+	prediction := moment(`id="run-run" [^>]*until="(.*?)"`, "")
+	comparison := moment(`id="run-run-end" [^>]*until="(.*?)"`, "")
+	if prediction != answered || comparison <= answered {
+		t.Errorf("the answer is at %v, but the figures stop at %v and %v", answered, prediction, comparison)
 	}
 }
