@@ -15,7 +15,7 @@ func TestScenariosShowTheirCause(t *testing.T) {
 		"raft-minority":          {"2 of 5 have it not enough"},
 		"raft-joint-consensus":   {"old: 2 of 5 have it new: 4 of 5 have it not enough", "is removed"},
 		"raft-read-index":        {"read waits for a quorum"},
-		"raft-snapshot":          {"entry 2 is compacted", "installs the snapshot ack snapshot up to 4"},
+		"raft-snapshot":          {"entry 2 is compacted", "installs the snapshot ack compacted to 4"},
 		"multipaxos-new-leader":  {"timed out prepare", "adopts the value of 1.N1 in slot 1", "slot 2: x=2 chosen"},
 		"tendermint-first-block": {"no usable proposal prevote nil", "3 of 4 for nil", "its turn ends"},
 		"synod-duelling":         {"tries again prepare"},

@@ -282,15 +282,16 @@ func (d *drawing) drawHiddenLog(length consensus.Index, top, height float64) {
 	d.Label(display.Style{Fill: d.Text, FontSize: uint8(size)}, d.gutter-2+padding, top+height/2+size*.35, text)
 }
 
-// drawSnapshot draws one block in place of the entries up to an index. The remaining entries follow it.
-func (d *drawing) drawSnapshot(snapshotIndex consensus.Index, top, height float64) {
+// drawSnapshot draws one block in place of the entries up to an index. The remaining entries follow it. The snapshot
+// itself may reach further, because a node can keep entries that it covers.
+func (d *drawing) drawSnapshot(compacted consensus.Index, top, height float64) {
 	left := max(d.x(1)+1, d.gutter-8)
-	right := d.x(snapshotIndex+1) - 3
+	right := d.x(compacted+1) - 3
 	d.Rect(display.Style{Fill: d.Faint}, left, top, right-left, height, d.cellRadius())
 
 	if height >= 9 {
 		const fontSize = 11
-		text := d.Run.Lang.Get("scene.snapshot", "index", d.Shape().Heading(d.moment(), snapshotIndex))
+		text := d.Run.Lang.Get("scene.snapshot", "index", d.Shape().Heading(d.moment(), compacted))
 		room := right - max(left, d.gutter) - 8
 		if display.TextWidth(text, fontSize, display.Sans) > room {
 			text = d.Run.Lang.Get("scene.snapshot-brief")

@@ -51,7 +51,7 @@ func TestMembersAndMechanismsAreDrawn(t *testing.T) {
 			t.Errorf("the symbol %s was never there", name)
 		}
 	}
-	for _, text := range []string{"old voters: 6 acks, 4 needed", "new voters: 5 acks, 3 needed", ">both<", ">lease ", ">snapshot to 3<", ">joint<", ">config<"} {
+	for _, text := range []string{"old voters: 6 acks, 4 needed", "new voters: 5 acks, 3 needed", ">both<", ">lease ", ">compacted to 3<", ">joint<", ">config<"} {
 		if !strings.Contains(pictures.String(), text) {
 			t.Errorf("no picture has %s", text)
 		}
