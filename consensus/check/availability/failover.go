@@ -35,15 +35,19 @@ type Failover struct {
 	// ServedAfter is the failover time. It ends with the first response to a request made after the fault, or the first
 	// response after a new command was applied. Responses that were already on their way do not count.
 	ServedAfter consensus.Duration
+	// Idle is how long no client had a request between the election, or the fault if there was none, and that response.
+	// It is 0 until a client is served.
+	Idle consensus.Duration
 }
 
 // NoFailover is the Failover of a run without faults.
-var NoFailover = Failover{-1, -1, -1, -1, -1}
+var NoFailover = Failover{-1, -1, -1, -1, -1, 0}
 
-// Phases splits the failover time into noticing the fault, electing a leader, a client finding that leader, and
-// committing its request. If clients have not been served yet, it returns the phases that have ended.
-func (f Failover) Phases() (phases [4]consensus.Duration, total consensus.Duration) {
-	for i, end := range [...]consensus.Duration{f.NoticedAfter, f.LeaderAfter, f.LastSentAfter, f.ServedAfter} {
+// Phases splits the failover time into noticing the fault, electing a leader, idle time, a client finding that leader,
+// and committing its request. If clients have not been served yet, it returns the phases that have ended.
+func (f Failover) Phases() (phases [5]consensus.Duration, total consensus.Duration) {
+	idleEnd := max(0, f.NoticedAfter, f.LeaderAfter) + f.Idle
+	for i, end := range [...]consensus.Duration{f.NoticedAfter, f.LeaderAfter, idleEnd, f.LastSentAfter, f.ServedAfter} {
 		if f.ServedAfter >= 0 {
 			end = min(end, f.ServedAfter)
 		}
@@ -57,7 +61,8 @@ func (f Failover) Phases() (phases [4]consensus.Duration, total consensus.Durati
 // failover is the record from which a Failover is computed.
 type failover struct {
 	fault, noticed, leader, lastSent, served mark
-	hasApplied                               bool // a new command was applied, or a record was appended, after the fault
+	hasApplied                               bool               // a new command was applied, or a record was appended, after the fault
+	idle                                     consensus.Duration // see Failover.Idle
 }
 
 // Failover returns the recovery from the last fault among the first events of the run.
@@ -73,7 +78,22 @@ func (m *Meter) Failover(events int) Failover {
 		}
 		return max(0, k.t-f.fault.t)
 	}
-	return Failover{f.fault.t, after(f.noticed), after(f.leader), after(f.lastSent), after(f.served)}
+
+	var idle consensus.Duration
+	if f.served.isKnownAfter(events) {
+		idle = f.idle
+	}
+	return Failover{f.fault.t, after(f.noticed), after(f.leader), after(f.lastSent), after(f.served), idle}
+}
+
+// advanceTo accounts for the time since the previous event. Call it before the clients are updated.
+func (m *Meter) advanceTo(t consensus.Time) {
+	if n := len(m.failovers); n > 0 && m.waiting == 0 {
+		if f := &m.failovers[n-1]; f.served.events == 0 {
+			f.idle += t - m.now
+		}
+	}
+	m.now = t
 }
 
 // observeFailover updates the record of the last fault. Call it after the leaders and clients were updated.
@@ -99,6 +119,13 @@ func (m *Meter) observeFailover(e *trace.Event) {
 	if f.leader.events == 0 && hasLeader {
 		f.leader = now
 	}
+
+	// Detection and election take their time whether or not a client waits.
+	endsPhase := f.noticed == now || f.leader == now
+	if endsPhase && f.served.events == 0 {
+		f.idle = 0
+	}
+
 	if f.served.events == 0 && e.Kind == trace.Response && e.Node.IsClient() && e.Peer != consensus.Service {
 		if c := &m.clients[e.Node-consensus.ClientFirst]; f.hasApplied || c.invokedAt > f.fault.t {
 			f.served, f.lastSent = now, mark{now.events, c.sentAt}

@@ -9,8 +9,9 @@ import (
 // Meter follows the events of a run, and can then report the outages and the failover time up to any of them.
 type Meter struct {
 	cluster    Cluster
-	state      *trace.State // has only the events that can affect whether a leader is usable
-	eventCount int          // the number of the event that is being observed
+	state      *trace.State   // has only the events that can affect whether a leader is usable
+	eventCount int            // the number of the event that is being observed
+	now        consensus.Time // the time of the latest event
 
 	leaderless, unanswered periods
 	failovers              []failover // one for each fault
@@ -38,6 +39,7 @@ func NewMeter(c Cluster) *Meter {
 
 // Observe takes the next event of the run.
 func (m *Meter) Observe(e *trace.Event) {
+	m.advanceTo(e.T)
 	if IsFault(e) {
 		m.failovers = append(m.failovers, failover{fault: mark{m.eventCount + 1, e.T}})
 	}

@@ -31,7 +31,7 @@ type PhaseSegment struct{ Kind, X, Width string }
 type PhaseRow struct{ Kind, Name, Description, FirstDuration, SecondDuration string }
 
 // outagePhases name the phases of an outage. Their texts have the keys outage.NAME.
-var outagePhases = [...]string{"notice", "elect", "find", "commit"}
+var outagePhases = [...]string{"notice", "elect", "idle", "find", "commit"}
 
 func newOutages(w *workspace.Workspace, titles [2]string, first, second *metrics.Metrics) Outages {
 	c := Outages{Workspace: w, Shown: first.FaultAt >= 0 && second.FaultAt >= 0, RulesOffText: describeRulesOff(w.Player)}

@@ -80,6 +80,7 @@ type MessageRecord struct {
 	causeMessage uint32 // the message whose arrival made a node send it; 0: none
 	isRoutine    bool   // nothing changed in the step that sent it
 	isHeartbeat  bool
+	isElection   bool  // see isPartOfElection
 	inFlight     uint8 // see Run.InFlightAtSend
 	Payload      payload
 }

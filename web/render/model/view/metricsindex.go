@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 const (
@@ -35,10 +36,15 @@ type metricsIndex struct {
 type traffic struct {
 	Sent, Lost uint32
 	Bytes      uint64
+
+	// The delivered messages that serve commands. Lost ones are left out, because retries to an unreachable node grow with
+	// time, as heartbeats do.
+	CommandMessages uint32
+	CommandBytes    uint64
 }
 
-// add counts an event if it sends or loses a message between nodes.
-func (t *traffic) add(e *trace.Event) {
+// add counts an event if it sends, delivers or loses a message between nodes.
+func (t *traffic) add(run *Run, e *trace.Event) {
 	if e.IsClientMessage() {
 		return
 	}
@@ -48,7 +54,39 @@ func (t *traffic) add(e *trace.Event) {
 		t.Bytes += uint64(e.MessageSize())
 	case trace.Loss:
 		t.Lost++
+	case trace.Deliver:
+		m := run.Index.Message(e.ID)
+		if m == nil || m.isElection || run.IsHeartbeat(e.ID) {
+			return
+		}
+		if send := run.Event(int(m.SendEvent) - 1); send.Kind == trace.Send { // not a copy that the network made
+			t.CommandMessages++
+			t.CommandBytes += uint64(send.MessageSize())
+		}
 	}
+}
+
+// isPartOfElection reports whether the message m of a Send event establishes a lasting leader. That includes what follows
+// from the votes, such as a no-op, until the leader sends a command.
+func isPartOfElection(run *Run, e *trace.Event, m *MessageRecord) bool {
+	sender := run.headState.Node(e.Node)
+	if sender == nil || e.IsClientMessage() || run.Protocol.Leadership != spec.LeaderElected {
+		return false
+	}
+	role := run.Role(sender.Role)
+	if role.CollectsVotes {
+		return true
+	}
+
+	cause := run.Index.Message(m.causeMessage)
+	if cause == nil || !cause.isElection {
+		return false
+	}
+	carriesCommand := m.Payload.Client.IsClient()
+	if run.HasPlugin() { // its messages are opaque
+		carriesCommand = sender.At(sender.LastIndex()).Client.IsClient()
+	}
+	return !role.IsLeader || !carriesCommand
 }
 
 // Decision records when a node first knew that an index is decided.
@@ -71,8 +109,12 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 	if i%trafficSpacing == 0 {
 		x.trafficCheckpoints = append(x.trafficCheckpoints, x.totalTraffic)
 	}
-	x.totalTraffic.add(e)
+	x.totalTraffic.add(run, e)
 	switch e.Kind {
+	case trace.Send:
+		if m := run.Index.Message(e.ID); m != nil {
+			m.isElection = isPartOfElection(run, e, m)
+		}
 	case trace.Deliver:
 		x.setStepCause(e.Node, e.ID)
 	case trace.TimerFire, trace.Boot, trace.Crash:
@@ -181,7 +223,7 @@ func (run *Run) TrafficBefore(eventCount int) traffic {
 	}
 	counts := x.trafficCheckpoints[k]
 	for i := k * trafficSpacing; i < eventCount; i++ {
-		counts.add(run.Event(i))
+		counts.add(run, run.Event(i))
 	}
 	return counts
 }

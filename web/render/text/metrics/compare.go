@@ -44,6 +44,7 @@ type noise uint8
 const (
 	noNoise      noise = iota // any difference counts
 	averageNoise              // up to 5 %, because averages vary with the length of a run
+	commandNoise              // averageNoise, or what one command in progress adds to a cost per command
 	jitterNoise               // up to the jitter of one message: Metrics.Jitter
 	timeoutNoise              // up to the spread of random timeouts: Metrics.ElectionNoise
 )
@@ -54,6 +55,9 @@ func (n noise) explainsDifference(a, b int64, runA, runB *Metrics) bool {
 	switch n {
 	case averageNoise:
 		return gap*20 <= max(a, b) // 1/20 is 5 %
+	case commandNoise:
+		commands := int64(min(runA.Commands, runB.Commands))
+		return gap*commands <= min(a, b) || averageNoise.explainsDifference(a, b, runA, runB)
 	case jitterNoise:
 		return gap <= int64(max(runA.Jitter, runB.Jitter))
 	case timeoutNoise:
@@ -81,17 +85,17 @@ var metricTable = [...]metric{
 	{"median", "clients", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.MedianLatency) }, formatDuration},
 	{"worst", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.WorstLatency) }, formatDuration},
 
-	{"decisions", "decided", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Decisions) }, wording.FormatInt},
+	{"decisions", "decided", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Decisions) }, wording.FormatInt},
 	{"commands", "decided", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Commands) }, wording.FormatInt},
-	{"rate", "decided", preferHigher, averageNoise, (*Metrics).decisionRate, formatHundredths},
+	{"rate", "decided", preferHigher, averageNoise, (*Metrics).commandRate, formatHundredths},
 	{"commit", "decided", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.CommitLatency) }, formatDuration},
 	{"round-trips", "decided", preferLower, noNoise, (*Metrics).roundTrips, formatHundredths},
 
 	{"sent", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.MessagesSent) }, wording.FormatInt},
 	{"lost", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.MessagesLost) }, wording.FormatInt},
 	{"bytes", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.BytesSent) }, wording.FormatSize},
-	{"messages-each", "sent", preferLower, averageNoise, (*Metrics).messagesPerCommand, formatHundredths},
-	{"bytes-each", "sent", preferLower, averageNoise, (*Metrics).bytesPerCommand, wording.FormatSize},
+	{"messages-each", "sent", preferLower, commandNoise, (*Metrics).messagesPerCommand, formatHundredths},
+	{"bytes-each", "sent", noPreference, noNoise, (*Metrics).bytesPerCommand, wording.FormatSize},
 
 	{"nodes", "size", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Nodes) }, wording.FormatInt},
 	{"crashes", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.ToleratedCrashes) }, wording.FormatInt},
@@ -115,10 +119,10 @@ func (m *Metrics) outage() int64 {
 	return int64(m.LongestOutage)
 }
 
-// decisionRate returns the decisions per second in hundredths, or -1 at time 0.
-func (m *Metrics) decisionRate() int64 {
+// commandRate returns the decided commands per second in hundredths, or -1 at time 0.
+func (m *Metrics) commandRate() int64 {
 	const microsPerSecond = 1_000_000
-	return ratioOrNone(m.Decisions*100*microsPerSecond, int(m.T/consensus.Microsecond))
+	return ratioOrNone(m.Commands*100*microsPerSecond, int(m.T/consensus.Microsecond))
 }
 
 // roundTrips returns the round trips of a decision in hundredths, or -1 if no command is decided.
@@ -131,9 +135,9 @@ func (m *Metrics) roundTrips() int64 {
 }
 
 // messagesPerCommand returns the messages for each command in hundredths, or -1 if there is no command.
-func (m *Metrics) messagesPerCommand() int64 { return ratioOrNone(m.MessagesSent*100, m.Commands) }
+func (m *Metrics) messagesPerCommand() int64 { return ratioOrNone(m.CommandMessages*100, m.Commands) }
 
-func (m *Metrics) bytesPerCommand() int64 { return ratioOrNone(m.BytesSent, m.Commands) }
+func (m *Metrics) bytesPerCommand() int64 { return ratioOrNone(m.CommandBytes, m.Commands) }
 
 // ratioOrNone divides, and returns -1 if the divisor is not positive.
 func ratioOrNone(dividend, divisor int) int64 {

@@ -25,6 +25,8 @@ type Metrics struct {
 
 	MessagesSent, MessagesLost int // lost messages include copies that the network made
 	BytesSent                  int // without headers
+	// CommandMessages and CommandBytes count the delivered messages, except those of heartbeats and elections.
+	CommandMessages, CommandBytes int
 
 	// Decisions is the number of indexes (slots) that some node knows to be committed (chosen). Commands is the
 	// number of client commands among them. Each command counts once.
@@ -80,6 +82,8 @@ func At(run *view.Run, at view.Cursor) Metrics {
 	metrics.MessagesSent = int(counts.Sent)
 	metrics.MessagesLost = int(counts.Lost)
 	metrics.BytesSent = int(counts.Bytes)
+	metrics.CommandMessages = int(counts.CommandMessages)
+	metrics.CommandBytes = int(counts.CommandBytes)
 
 	fillDecisions(run, &metrics, at.Events)
 	fillLeadership(run, &metrics, at)

@@ -323,11 +323,37 @@ func (o slow) fault(v *metrics.Metrics, all []made) {
 					}
 				}
 				v.LastSentAfter = max(0, asked-v.FaultAt)
+				v.Idle = o.idle(v)
 				break
 			}
 		}
 		break
 	}
+}
+
+// idle adds up the gaps between requests, from the last milestone of the election to the first response.
+func (o slow) idle(v *metrics.Metrics) (total consensus.Duration) {
+	from, to := v.FaultAt, v.FaultAt+v.ServedAfter
+	for _, after := range []consensus.Duration{v.NoticedAfter, v.LeaderAfter} {
+		if after <= v.ServedAfter {
+			from = max(from, v.FaultAt+after)
+		}
+	}
+
+	open := 0
+	o.each(func(_ int, e *trace.Event) {
+		switch e.Kind {
+		case trace.Invoke:
+			if open == 0 && e.T <= to {
+				total += max(0, e.T-from)
+			}
+			open++
+		case trace.Response, trace.GiveUp:
+			from = max(from, e.T)
+			open--
+		}
+	})
+	return total
 }
 
 var engines = []string{"raft", "multipaxos", "synod"}
@@ -350,6 +376,7 @@ func TestMetricsAgreeWithSlowOnes(t *testing.T) {
 				got, want := metrics.At(s, at), slow{t, s, at.Events, at.T}.metrics()
 				want.Jitter, want.ElectionNoise = got.Jitter, got.ElectionNoise                                                                // TestNoiseOfARun has them
 				want.Nodes, want.ToleratedCrashes, want.ToleratedByzantineNodes = got.Nodes, got.ToleratedCrashes, got.ToleratedByzantineNodes // the page's test of Compare has them
+				want.CommandMessages, want.CommandBytes = got.CommandMessages, got.CommandBytes                                                // TestMessagesPerCommand has them
 				if got != want {
 					t.Fatalf("seed %d, after %d of %d events:\n got %+v\nwant %+v", seed, at.Events, s.Len(), got, want)
 				}
@@ -439,10 +466,10 @@ func TestMetricsOfASmallRun(t *testing.T) {
 // Each metric has a name and an explanation, missing values are written as dashes, and the better
 // value of two runs is marked.
 func TestMetricsAreCompared(t *testing.T) {
-	good := metrics.Metrics{T: consensus.Second, MessagesSent: 100, Commands: 10, Decisions: 11, Hops: 2, FirstLeaderAt: 100 * ms, FirstDecisionAt: 110 * ms,
+	good := metrics.Metrics{T: consensus.Second, MessagesSent: 100, CommandMessages: 80, Commands: 10, Decisions: 11, Hops: 2, FirstLeaderAt: 100 * ms, FirstDecisionAt: 110 * ms,
 		LeaderlessTime: 100 * ms, CommitLatency: 8 * ms, Answered: 10, MedianLatency: 10 * ms, WorstLatency: 30 * ms, Failover: availability.NoFailover, DecisionAfter: -1}
 	bad := good
-	bad.Hops, bad.FirstLeaderAt, bad.LeaderlessTime, bad.Answered, bad.MedianLatency, bad.MessagesSent = 4, 200*ms, -1, 9, 10*ms+500, 200
+	bad.Hops, bad.FirstLeaderAt, bad.LeaderlessTime, bad.Answered, bad.MedianLatency, bad.CommandMessages = 4, 200*ms, -1, 9, 10*ms+500, 200
 	for _, c := range metrics.Compare(nil, good, bad) {
 		want := map[string]int{"round-trips": -1, "first-leader": -1, "done": -1, "messages-each": -1}[c.Key]
 		if c.Better != want {
@@ -482,7 +509,7 @@ func TestMetricsAreCompared(t *testing.T) {
 	if dashes < 11 {
 		t.Errorf("only %d metrics of no run are said to be none", dashes)
 	}
-	for key, want := range map[string]string{"sent": "100", "messages-each": "10", "rate": "11", "leaderless": "100 ms", "round-trips": "1"} {
+	for key, want := range map[string]string{"sent": "100", "messages-each": "8", "rate": "10", "leaderless": "100 ms", "round-trips": "1"} {
 		if got := viewtest.Plain(find(t, metrics.Compare(nil, good, good), key).A); got != want {
 			t.Errorf("%s is %q, want %q", key, got, want)
 		}
