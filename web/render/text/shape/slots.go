@@ -53,10 +53,8 @@ func (s *slots) Chips(m Moment, n *trace.Node) []Chip {
 	for i := range m.State.Clients {
 		client := &m.State.Clients[i]
 		wanted := trace.Cell{Client: consensus.Client(i + 1), Seq: client.Seq, Term: n.Term}
-		wasLostInCrash := client.EarlierAttempts == 0 && client.InvokedAt < n.UpOrDownSince
-		isProposing := client.HasRequest && client.AskedNode == n.ID && !wasLostInCrash
 		isHeld := held.Client == wanted.Client && held.Seq == wanted.Seq
-		if isProposing && !isHeld {
+		if view.IsHandling(n, client) && !isHeld {
 			value := wording.EntryLabel(m.Run, wanted)
 			if strings.Contains(value, " ") {
 				value = wording.QuoteText(value)

@@ -267,7 +267,7 @@ func (f *tallyFinder) visitLeaders(visit func(q Tally, i consensus.Index)) {
 		if open := OpenIndex(f.State, n); open != 0 {
 			visit(Tally{Owner: n.ID}, open)
 		} else if n.Members.IsJoint() { // both quorums stay in view for as long as both are needed
-			visit(Tally{Owner: n.ID}, n.MembersIndex)
+			visit(Tally{Owner: n.ID}, max(n.MembersIndex, n.Commit))
 		} else if decision != nil && decision.Node == n.ID && isWorthAQuorum(n.At(decidedIndex)) &&
 			!f.Run.Machine.IsRead(f.Run.CellCommand(n.At(decidedIndex))) { // what matters about a read is its response
 			visit(Tally{Owner: n.ID, IsComplete: true, endsAt: decision.T + f.linger}, decidedIndex)

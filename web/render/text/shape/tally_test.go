@@ -258,7 +258,7 @@ func checkTallies(t *testing.T, m shape.Moment, nodes []recount) (drawn, joint i
 		}
 		if !slices.ContainsFunc(nodes, func(n recount) bool {
 			return (q.Owner == consensus.None || q.Owner == n.ID) && isOld == n.Members.IsJoint() &&
-				n.explains(counts, shape.OpenIndex(m.State, n.Node), n.MembersIndex, decided)
+				n.explains(counts, shape.OpenIndex(m.State, n.Node), n.MembersIndex, n.Commit, decided)
 		}) {
 			t.Errorf("no node has counted %v: %q of %v", counts, q.Text, q.Owner)
 		}
