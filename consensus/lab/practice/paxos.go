@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/initial/logtable"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -62,7 +63,7 @@ func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
 	sent := slot.Proposals[0]
 	_, adopted := a.holders(sent.Value, p.Promised)
 	s.Right = valueAnswer(p, sent.Value)
-	name, ballot := proposer.String(), ballotText(adopted)
+	name := proposer.String()
 	f := problem.Finding{
 		Title:  phrase.Format("{1} must propose {2}", name, sent.Value),
 		Script: a.script(proposer, p.Promised), Marks: markProposals(a.voters(adopted).Intersect(p.Promised)),
@@ -72,21 +73,10 @@ func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
 	}
 
 	for i, o := range p.Options() {
-		reporters, reported := a.holders(o.Value, p.Promised)
-		switch {
-		case adopted == 0:
-			f.Why = phrase.Format("None of its promises reports a value. They come from a majority, so no lower ballot has chosen a value, or ever will. Here {1} proposes its own value, {2}.", name, a.unusedValue())
-		case o.Value == sent.Value:
-			f.Why = phrase.Format("The highest ballot that its promises report is {1}, with {2}. How often a value is reported doesn’t matter, and neither do the acceptors that haven’t replied.", ballot, sent.Value)
-		case o.Value == "":
-			f.Why = phrase.Format("A proposer is free only if no promise reports a value. Otherwise it adopts the value of the highest reported ballot: {1}, from {2}.", sent.Value, ballot)
-		case reported == 0:
-			f.Why = phrase.Format("No promise reports {1}, so the proposer has never heard of it. The highest ballot that it does hear of is {2}, with {3}.", o.Value, ballot, sent.Value)
-		default:
-			f.Why = phrase.Format("The promises report {1} from ballot {2}, but {3} from the higher ballot {4}. The highest ballot wins, however few report it: a chosen value may appear in just one promise.", o.Value, ballotText(reported), sent.Value, ballot)
-		}
-
+		f.Why = explainProposal(p, o.Value, problem.Entry{Term: adopted, Value: sent.Value})
 		s.Findings = append(s.Findings, f)
+
+		reporters, _ := a.holders(o.Value, p.Promised)
 		if reporters.Len() > p.Promised.Len()/2 {
 			s.Mistakes = append(s.Mistakes, problem.Mistake{Name: mostCommonValue, Answer: 1 << i})
 		}
@@ -94,6 +84,54 @@ func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
 
 	s.Mistakes = append(s.Mistakes, problem.Mistake{Name: unreportedValue, Answer: valueAnswer(p, a.highest().Value)})
 	return s, nil
+}
+
+// explainProposal explains the proposer's choice to someone who has selected a value, or "" for any value. adopted is
+// the highest proposal that the promises report, or zero.
+func explainProposal(p *problem.Problem, selected string, adopted problem.Entry) (why string) {
+	a := acceptors(p.Rows)
+	if adopted.Term == 0 {
+		proposer := p.Proposer().String()
+		if selected == "" {
+			return phrase.Format("None of its promises reports a value. They come from a majority, so no lower ballot has chosen a value, or ever will. Here {1} proposes its own value, {2}.", proposer, a.unusedValue())
+		}
+		return phrase.Format("The value {1} is allowed, but not required: only acceptors that haven’t replied hold it. A majority reports nothing, so no lower ballot can choose a value. Here {2} proposes its own value, {3}.", selected, proposer, a.unusedValue())
+	}
+
+	ballot := ballotText(adopted.Term)
+	_, reported := a.holders(selected, p.Promised)
+	_, held := a.holders(selected, a.all())
+	switch {
+	case selected == adopted.Value:
+		why = phrase.Format("The highest ballot that its promises report is {1}, with {2}. How often a value is reported doesn’t matter, and neither do the acceptors that haven’t replied.", ballot, adopted.Value)
+	case selected == "":
+		why = phrase.Format("A proposer is free only if no promise reports a value. Otherwise it adopts the value of the highest reported ballot: {1}, from {2}.", adopted.Value, ballot)
+	case reported == 0:
+		why = phrase.Format("Only acceptors that haven’t replied hold {1}, and they don’t count: if it were chosen, at least one promise would report it. The highest reported ballot is {2}, with {3}.", selected, ballot, adopted.Value)
+	case held > adopted.Term:
+		why = phrase.Format("Only acceptors that haven’t replied hold {1} from ballot {2}, and they don’t count: a majority has moved on without accepting that ballot. The highest reported ballot is {3}, with {4}.", selected, ballotText(held), ballot, adopted.Value)
+	default:
+		why = explainOutranked(problem.Entry{Term: reported, Value: selected}, adopted)
+	}
+	return a.withTieBreak(why, adopted, p.Promised)
+}
+
+// explainOutranked explains why a reported proposal loses to the adopted one.
+func explainOutranked(lower, adopted problem.Entry) string {
+	return phrase.Format("The promises report {1} from ballot {2}, but {3} from the higher ballot {4}. The highest ballot wins, however few report it: a chosen value may appear in just one promise.", lower.Value, ballotText(lower.Term), adopted.Value, ballotText(adopted.Term))
+}
+
+// withTieBreak adds to an explanation how the ballots of one round compare, if a reporter holds another value from the
+// round of the adopted proposal.
+func (a acceptors) withTieBreak(why string, adopted problem.Entry, reporters consensus.NodeSet) string {
+	for _, id := range reporters.Members() {
+		rival := a.accepted(id)
+		sharesRound := rival.Term/spec.BallotsPerRound == adopted.Term/spec.BallotsPerRound
+		if sharesRound && rival.Value != adopted.Value {
+			return phrase.Format("{1} Within a round, the higher node number wins, so {2} beats {3}.", why, ballotText(adopted.Term), ballotText(rival.Term))
+		}
+	}
+	return why
 }
 
 // solveChosen decides which value is chosen. A disk shows only the last accepted proposal, so later ballots can hide the
@@ -127,7 +165,7 @@ func solveChosen(p *problem.Problem) (s problem.Solution, err error) {
 			f.Script = a.script(a.proposer(quorum.Members()), quorum)
 			f.Why = phrase.Format("Only a minority holds {1}. A proposer that hears from {2} gets {3} chosen instead.", o.Value, quorum.String(), other)
 			if holders.Len() >= a.majority() {
-				f.Why = phrase.Format("A majority holds {1}, but not from the same ballot. A proposer that hears from {2} finds {3} in the highest ballot, and gets it chosen instead.", o.Value, quorum.String(), other)
+				f.Why = phrase.Format("A majority holds {1}, but not from the same ballot. A proposer that hears from {2} finds {3} in the highest reported ballot, and gets it chosen instead.", o.Value, quorum.String(), other)
 			}
 		} else {
 			voters := a.voters(chosen.Term)

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/phrase"
 )
 
 // acceptorsShape ignores the names of nodes, ballots and values. Of a promise, it keeps whether it is above the acceptance.
@@ -109,6 +110,7 @@ func verifyProposal(t *testing.T, p problem.Problem, s problem.Solution) {
 		if o.Value != want && s.Refute(1<<i) != &s.Findings[i] {
 			t.Errorf("the answer %q is refuted by the finding of another", o.Value)
 		}
+		verifyProposalFeedback(t, p, o.Value, phrase.English(s.Findings[i].Why))
 		got := replayBallot(t, p, s.Findings[i].Script)
 		if !slices.Contains(p.Options(), problem.Option{Value: got.Value}) {
 			got.Value = ""
@@ -116,6 +118,51 @@ func verifyProposal(t *testing.T, p problem.Problem, s problem.Solution) {
 		if s.Right.Has(i) != (o.Value == want) || got != (problem.Entry{Term: p.Ballot, Value: want}) {
 			t.Errorf("answer %b, and the run chooses %v; want %q", s.Right, got, want)
 		}
+	}
+}
+
+// verifyProposalFeedback checks that the feedback on a selected value addresses what makes that value tempting.
+func verifyProposalFeedback(t *testing.T, p problem.Problem, selected, why string) {
+	promised := p.Promised[0] >> 1
+	right := adoptedBy(p.Rows, promised)
+	isWrongValue := selected != "" && selected != right
+
+	var reports []problem.Entry
+	isReported, wouldWin := false, false
+	for i, row := range p.Rows {
+		if promised>>i&1 == 1 {
+			reports = append(reports, row.Entries...)
+			isReported = isReported || adoptedBy(p.Rows, 1<<i) == selected
+		}
+		wouldWin = wouldWin || adoptedBy(p.Rows, promised|1<<i) == selected
+	}
+
+	for part, want := range map[string]bool{
+		"haven’t replied hold":      isWrongValue && (wouldWin || !isReported),
+		"promise would report it":   isWrongValue && !isReported && right != "",
+		"allowed, but not required": isWrongValue && right == "",
+	} {
+		if strings.Contains(why, part) != want {
+			t.Errorf("the feedback on %q is %q; want %q in it: %t", selected, why, part, want)
+		}
+	}
+	verifyTieBreak(t, reports, why)
+}
+
+// verifyTieBreak checks that feedback compares node numbers exactly if they decide between the reported values.
+func verifyTieBreak(t *testing.T, reports []problem.Entry, why string) {
+	slices.SortFunc(reports, func(a, b problem.Entry) int { return int(b.Term) - int(a.Term) })
+	isTie, isNamed := false, false
+	for _, e := range reports {
+		best, other := ballotText(reports[0].Term), ballotText(e.Term)
+		round, _, _ := strings.Cut(best, "N")
+		if e.Value != reports[0].Value && strings.HasPrefix(other, round) {
+			isTie = true
+			isNamed = isNamed || strings.Contains(why, best+" beats "+other)
+		}
+	}
+	if isTie != isNamed || isTie != strings.Contains(why, " beats ") {
+		t.Errorf("the feedback on %v is %q; want a tie: %t", reports, why, isTie)
 	}
 }
 

@@ -92,13 +92,14 @@ func explainSlot(p *problem.Problem, values []string, o problem.Option) (f probl
 		holders, _ := reports(p, consensus.Index(next)).holders(values[next-1], a.all())
 		mark(holders, next)
 	default:
-		adopted := a.highest().Term
+		adopted := a.highest()
 		f.Title = phrase.Format("Slot {1} keeps {2}", slot, value)
-		f.Why = phrase.Format("The highest ballot reported in slot {1} is {2}, with {3}. One report is enough: if the silent nodes accepted it too, it is already chosen.", slot, ballotText(adopted), value)
+		f.Why = phrase.Format("The highest ballot reported in slot {1} is {2}, with {3}. One report is enough: if the silent nodes accepted it too, it is already chosen.", slot, ballotText(adopted.Term), value)
 		if _, lower := a.holders(o.Value, a.all()); lower > 0 && o.Value != value {
-			f.Why = phrase.Format("The promises report {1} from ballot {2}, but {3} from the higher ballot {4}. The highest ballot wins, however few report it: a chosen value may appear in just one promise.", o.Value, ballotText(lower), value, ballotText(adopted))
+			f.Why = explainOutranked(problem.Entry{Term: lower, Value: o.Value}, adopted)
 		}
-		mark(a.voters(adopted), slot)
+		f.Why = a.withTieBreak(f.Why, adopted, a.all())
+		mark(a.voters(adopted.Term), slot)
 	}
 	return f
 }

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/paxos"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // promisesShape ignores the names of nodes, ballots and values.
@@ -87,6 +88,12 @@ func verifyTakeover(t *testing.T, p problem.Problem, s problem.Solution) {
 	want, replayed := recoverSlots(p, hasHigherBallot), map[string][]string{}
 	for i, o := range p.Options() {
 		f, value := s.Findings[i], want[o.Index-1]
+		var reported []problem.Entry
+		for _, row := range p.Rows {
+			reported = append(reported, row.Entries[o.Index-1])
+		}
+		verifyTieBreak(t, reported, phrase.English(f.Why))
+
 		if replayed[f.Script] == nil {
 			replayed[f.Script] = replayTakeover(t, p, f.Script)
 		}
