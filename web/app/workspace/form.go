@@ -48,9 +48,10 @@ func showRefusalAt(f *forms.Field) func(why string) { return func(why string) { 
 // ChangeParameter sets a parameter to what was typed.
 func (ac *Actions) ChangeParameter(d scenario.Parameter, text string) {
 	ac.ws.InTurn(func() {
-		value, err := forms.ParseParameter(texts.Page(), d, text)
+		current := ac.ws.Side().Parameter(d)
+		value, err := forms.ParseParameter(texts.Page(), d, text, current)
 		action := scenario.Action{Kind: scenario.SetParameter, Parameter: d, Value: value}
-		ac.applyField(&ac.ws.Forms.Parameters[d], text, err, value != ac.ws.Side().Parameter(d), action)
+		ac.applyField(&ac.ws.Forms.Parameters[d], text, err, value != current, action)
 	})
 }
 
@@ -58,7 +59,7 @@ func (ac *Actions) ChangeParameter(d scenario.Parameter, text string) {
 func (ac *Actions) SetOption(i int, text string) {
 	ac.ws.inTurnOfAlgorithm(func() {
 		s := ac.ws.Side()
-		value, err := forms.ParseOption(&s.Run, i, text)
+		value, err := forms.ParseOption(&s.Run, i, text, s.Option(i))
 		values := forms.Options(&s.Run, s.State())
 		values[i] = value
 		if problem := forms.RequirementProblem(&s.Run, values); err == nil && problem != "" {

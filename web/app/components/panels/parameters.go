@@ -179,7 +179,7 @@ func newParameter(w *workspace.Workspace, d scenario.Parameter) Parameter {
 		if d == scenario.Bandwidth && value == 0 {
 			parameter.Text = wording.FormatParameter(texts.Page(), d, value)
 		}
-	} else if typed, err := forms.ParseParameter(texts.Page(), d, field.Text); err == nil {
+	} else if typed, err := forms.ParseParameter(texts.Page(), d, field.Text, value); err == nil {
 		value = typed
 	}
 

@@ -16,16 +16,33 @@ import (
 // valueNormalizer removes the spaces from a typed value, and replaces µ with u and a decimal comma with a point.
 var valueNormalizer = strings.NewReplacer(" ", "", "\u00a0", "", wording.ThinSpace, "", "µ", "u", "μ", "u", ",", ".")
 
+// withShownUnit gives a bare number the unit in which its field shows the current duration.
+func withShownUnit(text string, current int64) string {
+	const digits = "0123456789."
+	if text == "" || strings.Trim(text, digits) != "" {
+		return text
+	}
+	shown := scenario.FormatSpan(consensus.Duration(current))
+	return text + strings.TrimLeft(shown, digits)
+}
+
 // ParseParameter is like scenario.ParseParameter, but accepts spaces and decimal commas, and returns errors in lang.
-func ParseParameter(lang *texts.Language, d scenario.Parameter, text string) (int64, error) {
+// A duration without a unit takes that of the current value.
+func ParseParameter(lang *texts.Language, d scenario.Parameter, text string, current int64) (int64, error) {
 	if d == scenario.Bandwidth && strings.TrimSpace(text) == wording.FormatParameter(lang, d, 0) {
 		return 0, nil
 	}
-	v, err := scenario.ParseParameter(d, valueNormalizer.Replace(text))
+
+	info := d.Info()
+	text = valueNormalizer.Replace(text)
+	if info.Unit == scenario.UnitDuration {
+		text = withShownUnit(text, current)
+	}
+	v, err := scenario.ParseParameter(d, text)
 	if err == nil {
 		return v, nil
 	}
-	info := d.Info()
+
 	label, _ := wording.ParameterLabel(lang, d)
 	args := []string{"what", label, "min", wording.FormatParameter(lang, d, info.Min), "max", wording.FormatParameter(lang, d, info.Max)}
 	switch info.Unit {
@@ -42,12 +59,19 @@ func ParseParameter(lang *texts.Language, d scenario.Parameter, text string) (in
 }
 
 // ParseOption is like ParseParameter, for option i of the run's protocol.
-func ParseOption(run *view.Run, i int, text string) (int64, error) {
+func ParseOption(run *view.Run, i int, text string, current int64) (int64, error) {
 	o := &run.Protocol.Options[i]
-	v, err := scenario.ParseOption(o, valueNormalizer.Replace(text))
+	text = valueNormalizer.Replace(text)
+
+	// A number from a real system's configuration, such as replica.lag.time.max.ms, keeps the meaning that it has there.
+	if o.Unit == "ms" && o.ImpliedUnit == "" {
+		text = withShownUnit(text, current)
+	}
+	v, err := scenario.ParseOption(o, text)
 	if err == nil {
 		return v, nil
 	}
+
 	label, _ := wording.OptionLabel(run, i)
 	args := []string{"what", label, "min", wording.FormatOption(run, i, o.Min), "max", wording.FormatOption(run, i, o.Max)}
 	switch {

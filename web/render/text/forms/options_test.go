@@ -1,11 +1,13 @@
 package forms_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/forms"
 	"parley/web/render/text/wording"
@@ -15,8 +17,29 @@ const ms = consensus.Millisecond
 
 func TestNoBandwidthLimitIsCalledUnlimited(t *testing.T) {
 	text := wording.FormatParameter(nil, scenario.Bandwidth, 0)
-	if v, err := forms.ParseParameter(nil, scenario.Bandwidth, text); text != "unlimited" || v != 0 || err != nil {
+	if v, err := forms.ParseParameter(nil, scenario.Bandwidth, text, 0); text != "unlimited" || v != 0 || err != nil {
 		t.Errorf("%q is read as %d, %v", text, v, err)
+	}
+}
+
+func TestABareNumberTakesTheUnitOfItsField(t *testing.T) {
+	for _, c := range []struct {
+		engine, option string
+		current        consensus.Duration
+		text           string
+		want           consensus.Duration
+	}{
+		{"raft", "election-timeout-max", 150 * ms, "900", 900 * ms},
+		{"raft", "election-timeout-max", 2000 * ms, " 1,5", 1500 * ms},
+		{"raft", "election-timeout-max", 2000 * ms, "900 ms", 900 * ms},
+		{"raft", "election-timeout-max", 0, "2", 2000 * ms}, // the field shows "0 s"
+		{"kafka", "replica.lag.time.max.ms", 2000 * ms, "900", 900 * ms},
+	} {
+		run := viewtest.Open(t, "engine "+c.engine+"\nnodes 5\n").Run
+		i := slices.IndexFunc(run.Protocol.Options, func(o spec.OptionInfo) bool { return o.Name == c.option })
+		if got, err := forms.ParseOption(run, i, c.text, int64(c.current)); got != int64(c.want) || err != nil {
+			t.Errorf("%+v: got %d, %v", c, got, err)
+		}
 	}
 }
 
@@ -28,7 +51,7 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		wrong string
 	}{
 		{scenario.Latency, "12ms", int64(12 * ms), ""},
-		{scenario.Latency, "12", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
+		{scenario.Latency, "12", int64(12 * ms), ""},
 		{scenario.Latency, wording.FormatParameter(nil, scenario.Latency, int64(12*ms)), int64(12 * ms), ""},
 		{scenario.LossRate, "2.5%", 25_000, ""},
 		{scenario.LossRate, " 2.5 % ", 25_000, ""},
@@ -37,24 +60,24 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		{scenario.DiskTime, "250 µs", int64(250 * consensus.Microsecond), ""},
 		{scenario.Pace, "20 /s", 20_000, ""},
 		{scenario.Pace, "20/s", 20_000, ""},
-		{scenario.Latency, "<b>", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
-		{scenario.Latency, "-1ms", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
-		{scenario.Latency, "2000s", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
+		{scenario.Latency, "<b>", 0, "Latency must be a time from 0 to 1 min, for example 10 ms or 1.5 s."},
+		{scenario.Latency, "-1ms", 0, "Latency must be a time from 0 to 1 min, for example 10 ms or 1.5 s."},
+		{scenario.Latency, "2000s", 0, "Latency must be a time from 0 to 1 min, for example 10 ms or 1.5 s."},
 		{scenario.LossRate, "101%", 0, "Loss must be a percentage from 0% to 100%, for example 2.5%."},
 		{scenario.Pace, "", 0, "Request rate can be at most "},
 	} {
-		v, err := forms.ParseParameter(nil, c.d, c.text)
+		v, err := forms.ParseParameter(nil, c.d, c.text, int64(ms))
 		if v != c.value || (err == nil) != (c.wrong == "") || err != nil && !strings.HasPrefix(viewtest.Plain(err.Error()), c.wrong) {
 			t.Errorf("%q for %v gives %d, %v", c.text, c.d, v, err)
 		}
 	}
 	r := viewtest.Open(t, "nodes 3\n")
 	for i, o := range r.Run.Protocol.Options {
-		if v, err := forms.ParseOption(r.Run, i, scenario.FormatOption(&o, o.Default)); v != o.Default || err != nil {
+		if v, err := forms.ParseOption(r.Run, i, scenario.FormatOption(&o, o.Default), o.Default); v != o.Default || err != nil {
 			t.Errorf("the %s's default is rejected: %v", o.Name, err)
 		}
 		label, says := wording.OptionLabel(r.Run, i)
-		if _, err := forms.ParseOption(r.Run, i, "nonsense"); err == nil || !strings.HasPrefix(err.Error(), label) || label == "" || says == "" {
+		if _, err := forms.ParseOption(r.Run, i, "nonsense", o.Default); err == nil || !strings.HasPrefix(err.Error(), label) || label == "" || says == "" {
 			t.Errorf("nonsense for %s is answered with %v", o.Name, err)
 		}
 		if wording.FormatOption(r.Run, i, o.Default) == "" {
