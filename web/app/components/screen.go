@@ -175,7 +175,7 @@ func Loading(p *page.Page) Screen {
 	c := Show(p)
 	c.Top.CanCompare, c.Top.CanOpenRoom, c.Top.CanShare = true, true, true
 	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit = true, true, true
-	c.Acts.Caption = welcomeHint(p)
+	c.Acts.Caption = texts.Get("acts.welcome.loading") // boot.js cannot translate a text with a placeholder
 	c.Transport.AtEnd = true
 	engine := scenario.Defaults().Engine
 	c.Top.fillMainAlgorithms(engine)
