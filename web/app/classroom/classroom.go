@@ -4,6 +4,7 @@ import (
 	"parley/consensus"
 	"parley/web/app/share"
 	"parley/web/app/workspace"
+	"parley/web/lesson"
 )
 
 // Platform is what rooms need from the browser and the server.
@@ -33,7 +34,7 @@ type Classroom struct {
 	SeesCluster bool // in a room that asks questions, a member with a node sees the whole cluster
 
 	// Lessons lists the lessons that a room can run. It is nil until the list is requested, and after a failed request.
-	Lessons []LessonTitle
+	Lessons []lesson.Listed
 
 	ws           *workspace.Workspace
 	roomSizes    map[string]int   // by room: its number of nodes, known before it is entered

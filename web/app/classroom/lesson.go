@@ -18,9 +18,6 @@ import (
 // A room can run a lesson. A step begins when a fact about the run becomes true. The page of an owner then has the
 // relay show the step (lead.go), and each page finds its text in the lesson.
 
-// LessonTitle is a lesson that a room can run. Part is one of lesson.Parts.
-type LessonTitle struct{ Name, Part, Title string }
-
 // lessonRun is one run of a lesson. A lesson with several runs begins with the first, and an owner starts the next.
 type lessonRun struct {
 	name       string   // the lesson, followed by its run if that is not the first: "cache/raft"
@@ -368,14 +365,9 @@ func (c *Classroom) fetchLessonTitles() {
 	if c.Platform == nil || c.Lessons != nil {
 		return
 	}
-	c.Lessons = []LessonTitle{}
-	c.Platform.FetchLesson("list", func(text, _ string) {
-		c.Lessons = nil // after a failure it stays nil, so the next call tries again
-		for line := range strings.Lines(text) {
-			if words := strings.SplitN(strings.TrimSpace(line), " ", 3); len(words) == 3 {
-				c.Lessons = append(c.Lessons, LessonTitle{Name: words[0], Part: words[1], Title: words[2]})
-			}
-		}
+	c.Lessons = []lesson.Listed{}
+	c.Platform.FetchLesson(lesson.ListName, func(text, _ string) {
+		c.Lessons = lesson.ParseList(text) // after a failure it is nil, so the next call tries again
 	})
 }
 

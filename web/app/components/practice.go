@@ -59,7 +59,7 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 		}
 	case pr.IsLoading():
 	case pr.Topic.Name == lesson.EndingTopic:
-		card.fillEnding()
+		card.fillEnding(pr)
 	case pr.Round != nil:
 		card.fillRoundEnd(pr)
 	case pr.IsComplete():

@@ -66,10 +66,14 @@ func (c *Card) fillRoundEnd(pr *course.Practice) {
 }
 
 // fillEnding sums up the core.
-func (c *Card) fillEnding() {
+func (c *Card) fillEnding(pr *course.Practice) {
 	c.Title = c.fillSkills(problem.Kinds)
 	c.Practice.IsEnding = true
-	c.addParagraph(texts.Get("practice.ending"))
+	if pr.IsCoreFinished {
+		c.addParagraph(texts.Get("practice.ending"))
+	} else {
+		c.addParagraph(texts.Get("practice.overview"))
+	}
 	c.ExitURL = lesson.ComparisonPath
 	c.ExitLabel = texts.Get("practice.comparison")
 }

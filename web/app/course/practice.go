@@ -43,6 +43,8 @@ type Practice struct {
 	Failure  string               // why there is nothing to show; "" if there is
 	Results  Results
 
+	IsCoreFinished bool // every lesson of the core is done; known only at the ending
+
 	ws              *workspace.Workspace
 	course          *Course
 	address         string
@@ -117,6 +119,8 @@ func (c *Course) enterPractice(address string) {
 	p.enter()
 	if len(p.Topic.Cases) > 0 {
 		p.startRound()
+	} else if p.Topic.Name == lesson.EndingTopic {
+		p.checkCore()
 	}
 }
 

@@ -160,5 +160,17 @@ func (p *Practice) EndRound() {
 		p.Topic = lesson.PracticeTopic{Name: lesson.EndingTopic}
 		p.address = lesson.PracticePath + "/" + lesson.EndingTopic
 		p.course.Platform.ShowAddress(p.address, true /* replace */)
+		p.checkCore()
 	}
+}
+
+// checkCore finds out whether the student has finished the core. Anyone can open its ending, or skip to it.
+func (p *Practice) checkCore() {
+	isDue := func(l lesson.Listed) bool {
+		return slices.Contains(lesson.CoreParts, l.Part) && p.ws.Storage.Load(lessonProgressPrefix+l.Name) != progressDone
+	}
+	p.course.Platform.FetchLesson(lesson.ListName, func(text, _ string) {
+		list := lesson.ParseList(text)
+		p.IsCoreFinished = list != nil && !slices.ContainsFunc(list, isDue)
+	})
 }

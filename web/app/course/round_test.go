@@ -100,7 +100,7 @@ func TestPracticeRepeatsAMissedCaseAfterTheOthers(t *testing.T) {
 			pagetest.Expect(t, "the level", p.Course.Practice().Case.Level, level)
 			tryCase(p, i != 1)
 		}
-		p.Says("Skills shown: 1 of")
+		p.Says("Skills mastered: 1 of")
 		status := p.Screen().Card.Practice.Skills[slices.Index(problem.Kinds, problem.Proposal)].Status
 		pagetest.Expect(t, "the status", status, "✓ 3 tries for the highest ballot")
 		p.PressCardBack()
@@ -156,4 +156,15 @@ func TestPracticeEndsTheCore(t *testing.T) {
 	p, _ = pagetest.Learn(t, "practice/paxos", shownExcept(loss[2]))
 	p.Says(fmt.Sprintf("%d of %d", all, all))
 	pagetest.Expect(t, "something to practice", p.Screen().Card.CanGoBack, false)
+}
+
+func TestPracticeAnnouncesTheEndOnlyAfterAllCoreLessons(t *testing.T) {
+	for _, address := range []string{"practice/core", "practice/paxos"} {
+		for progress, want := range map[string]string{"": "core lessons teach", "3": "core lessons teach", "done": "end of the core"} {
+			stored := shownExcept()
+			stored["lesson.leader-crash"] = progress // the only core lesson that pagetest lists
+			p, _ := pagetest.Learn(t, address, stored)
+			pagetest.Contains(t, address, pagetest.Said(p.Screen().Card.Paragraphs[0]), want)
+		}
+	}
 }
