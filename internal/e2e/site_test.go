@@ -100,6 +100,8 @@ func TestExtendedSearch(t *testing.T) {
 		{"A majority has accepted the same value. Is it chosen?", "/learn/highest-ballot"}, {"stop the cluster", "/learn/majority"},
 		{"votedFor", "#s=raft-without-vote-once"}, {"prevLogTerm", "#s=raft-without-consistency-check"},
 		{"votedFor not persisted", "#s=raft-without-persist-before-reply"}, {"always truncate", "#s=raft-without-append-new"},
+		{"leader crashes after commit", "/learn/leader-crash"}, {"why can multi-paxos skip prepare", "/learn/paxos-log"},
+		{"the promises disagree", "/learn/paxos-log"},
 		{"split brain", "/why/two-leaders"}, {"paxos fsync", "/why/paxos-empty-disk"},
 		{"embed", "/docs/embed"}, {"docker", "/docs/hosting#docker"}, {"-client-rooms", "/docs/hosting#limits"},
 	})
@@ -110,6 +112,7 @@ func TestExtendedSearch(t *testing.T) {
 	expect("/zh", [][2]string{
 		{"Redis 缓存", "/why/zh/stale-cache"}, {"memcached lease", "/why/zh/stale-cache"}, {"6.824", "/docs/zh/your-raft"},
 		{"prevLogTerm", "#s=raft-without-consistency-check"}, {"重复投票", "#s=raft-without-vote-once"},
+		{"条目保住了", "/learn/majority"}, {"脑裂", "/learn/two-leaders"},
 		{"添加节点", "/#do=add-node"}, {"脑裂", "/why/zh/two-leaders"}, {"stale read", "/why/zh/stale-read"}, {"prevote", "&show=pre-vote"},
 	})
 
@@ -117,6 +120,17 @@ func TestExtendedSearch(t *testing.T) {
 	p.Click(`#search-results a[href$="&show=pre-vote"]`)
 	p.WaitFor("#option-pre-vote")
 	p.Wait(`document.body.firstElementChild.matches(".site")`) // also now that the program has replaced the static page
+}
+
+func TestExtendedLessonPreloadsOnlyAPictureThatItHas(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	for name, want := range map[string]int{"majority": 1, "highest-ballot": 0} {
+		p := Open(t, "/learn/"+name)
+		if got := Eval[int](p, `document.querySelectorAll("link[rel=preload][as=image]").length`); got != want {
+			t.Errorf("%s preloads %d pictures, want %d", name, got, want)
+		}
+	}
 }
 
 func TestExtendedLessonEndingOpensABrokenRun(t *testing.T) {

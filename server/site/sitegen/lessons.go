@@ -62,6 +62,7 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 			Keywords: strings.Join([]string{
 				l.Name, l.Text.Keywords, b.lang.Get("learn.part."+l.Part) + " " + l.Text.Title, strings.Join(boldWords(files[l.Text.File]), " "),
 			}, ","),
+			Headings: stepHeadings(l),
 		})
 		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
 	}
@@ -71,6 +72,15 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 		return nil
 	}
 	return b.addPractice(indexHTML)
+}
+
+// stepHeadings returns the headings of a lesson's steps as plain text, one on each line.
+func stepHeadings(l *lesson.Lesson) string {
+	var headings []string
+	for _, step := range l.Steps {
+		headings = append(headings, texts.Plain(lesson.BlankPlaceholders(step.Text.Title)))
+	}
+	return strings.Join(headings, "\n")
 }
 
 // bundleLesson returns the file that the page of a lesson downloads.
@@ -289,7 +299,8 @@ func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage
 		start += between(page, start, ">") + ">"
 		changes = append(changes, [2]string{start + between(page, start, "</div>"), start + s.posterHTML(l.Name)})
 	}
-	if surfaces == nil { // hides the playground's ring
+	if surfaces == nil { // hides the playground's ring, and tells boot.js that there is no picture to preload
+		meta += " data-board"
 		changes = append(changes, [2]string{`<div id="app"`, `<div id="app" data-board`})
 	}
 	if slices.Contains(l.Steps[0].VisiblePanels, lesson.Options) { // so that the picture stays in place when they appear

@@ -36,7 +36,7 @@ func TestLessonPages(t *testing.T) {
 	}
 	for name, parts := range map[string][]string{
 		"learn/index.html":                 {`href="/learn/a"`, "&lt;T&gt;", `src="/learn/a.svg"`},
-		"learn/search.en.json":             {"/#s=raft-figure-8", "/#s=raft-without-vote-once", "prevLogTerm", "maxVBal"},
+		"learn/search.en.json":             {"/#s=raft-figure-8", "/#s=raft-without-vote-once", "prevLogTerm", "maxVBal", `"headings":"`},
 		"learn/search.zh.json":             {"prevLogTerm", "重复投票"},
 		"learn/d.en.txt":                   {"=== breaks\nraft-without-vote-once One vote per term\n"},
 		"learn/b.en.txt":                   {"=== exit\npractice/raft\n"},

@@ -13,6 +13,7 @@ type item struct {
 	Kind, Name   string // together they identify it; the kind is a key of boostByKind
 	Title, About string
 	Keywords     string // what else people may type, separated by commas
+	Headings     string // of a lesson's steps
 	Algorithm    string // the title of the algorithm of a rule, an option or a question
 	Address      string
 }

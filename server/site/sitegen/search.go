@@ -26,6 +26,7 @@ type searchEntry struct {
 	Title    string `json:"title"`
 	About    string `json:"about"`
 	Keywords string `json:"keywords"`
+	Headings string `json:"headings,omitempty"`
 	Address  string `json:"address"`
 	Boost    int    `json:"boost"`
 }
@@ -55,7 +56,7 @@ func (b *builder) addSearchIndex(english []item) error {
 		entries = append(entries, searchEntry{
 			Kind:  strings.TrimSuffix(b.lang.Get("site.kind."+it.Kind)+" · "+it.Algorithm, " · "),
 			Title: it.Title, About: strings.ReplaceAll(it.About, "**", ""), Keywords: it.Keywords + englishWords[[2]string{it.Kind, it.Name}],
-			Address: it.Address, Boost: boostByKind[it.Kind],
+			Headings: it.Headings, Address: it.Address, Boost: boostByKind[it.Kind],
 		})
 	}
 	index, err := json.Marshal(entries)

@@ -7,7 +7,7 @@ const root = document.documentElement;
 
 if (resumesLesson) {
     root.dataset.resumes = "yes";
-} else if (lesson) {
+} else if (lesson && !document.querySelector('meta[name="parley-lesson"][data-board]')) {
     // only the style sheet names the picture of the first step
     const narrow = matchMedia("(max-width: 719px)").matches ? "-narrow" : "";
     document.head.append(

@@ -2,11 +2,27 @@
 
 // Leaving these out makes "add node" the same as "Add a node", and lets a whole question be typed.
 const fillers = new Set(
-    "a an the i my is are do does to of in for how what why which this 的 了 吗 怎么 什么 为什么 如何".split(" "),
+    "a an the i my is are can do does to of in for how what why which this 的 了 吗 怎么 什么 为什么 如何".split(" "),
 );
 
-// The points for a word of the query in each field of an entry, and for the whole query as the title or as a keyword.
-const points = {title: 10, keywords: 7, about: 2, wholeTitle: 24, wholeKeyword: 16, titleStart: 18, phrase: 8};
+// The points for a word of the query in each field of an entry, the best field first.
+const wordPoints = {title: 10, keywords: 7, about: 2, headings: 1};
+const phrasePoints = {wholeTitle: 24, titleStart: 18, wholeKeyword: 16, part: 8};
+
+// phraseBonus returns the points for the query as a whole.
+function phraseBonus({title: [title], keywords, headings}, phrase, wordCount) {
+    if (title === phrase) {
+        return phrasePoints.wholeTitle;
+    }
+    if (title.startsWith(`${phrase} `)) {
+        return phrasePoints.titleStart;
+    }
+    if (keywords.includes(phrase)) {
+        return phrasePoints.wholeKeyword;
+    }
+    const isPart = wordCount > 1 && [title, ...keywords, ...headings].some((text) => text.includes(phrase));
+    return isPart ? phrasePoints.part : 0;
+}
 
 // searcher returns a function that finds the entries for a query, the best first.
 export function searcher(entries, language) {
@@ -22,9 +38,12 @@ export function searcher(entries, language) {
             .join("");
     const prepared = entries.map((entry) => ({
         entry,
-        title: normalize(entry.title),
-        about: normalize(entry.about),
-        keywords: entry.keywords.split(/[,，、]/).map(normalize),
+        fields: {
+            title: [normalize(entry.title)],
+            keywords: entry.keywords.split(/[,，、]/).map(normalize),
+            about: [normalize(entry.about)],
+            headings: entry.headings?.split("\n").map(normalize) ?? [],
+        },
     }));
 
     return (query) => {
@@ -33,26 +52,12 @@ export function searcher(entries, language) {
         // Chinese is cut into words by guesswork, which may differ between a query and a text.
         const has = (text, word) =>
             /^[a-z0-9]/.test(word) ? text.includes(` ${word}`) : text.replaceAll(" ", "").includes(word);
-        const scored = prepared.map(({entry, title, about, keywords}) => {
-            const byWord = words.map((word) =>
-                has(title, word)
-                    ? points.title
-                    : keywords.some((k) => has(k, word))
-                      ? points.keywords
-                      : has(about, word)
-                        ? points.about
-                        : 0,
-            );
-            const bonus =
-                title === phrase
-                    ? points.wholeTitle
-                    : title.startsWith(`${phrase} `)
-                      ? points.titleStart
-                      : keywords.includes(phrase)
-                        ? points.wholeKeyword
-                        : words.length > 1 && [title, ...keywords].some((text) => text.includes(phrase))
-                          ? points.phrase
-                          : 0;
+        const scored = prepared.map(({entry, fields}) => {
+            const byWord = words.map((word) => {
+                const best = Object.keys(wordPoints).find((name) => fields[name].some((text) => has(text, word)));
+                return wordPoints[best] ?? 0;
+            });
+            const bonus = phraseBonus(fields, phrase, words.length);
             return {
                 entry,
                 matches: byWord.filter(Boolean).length,
