@@ -71,9 +71,9 @@ func TestExtendedCoreHasAnEnding(t *testing.T) {
 
 // solveTry gives the right answers to one problem or a pair, and goes through the feedback.
 func (p *Page) solveTry(t *testing.T, problems []problem.Problem) {
-	questions, answers := []string{"Warm-up"}, []string{"Shown"}
+	questions, answers := []string{"Warm-up"}, []string{"Mastered"}
 	if len(problems) > 1 {
-		questions, answers = []string{"Problem 1", "Problem 2"}, []string{"Answer 1 of 2 · Shown", "Answer 2 of 2 · Shown"}
+		questions, answers = []string{"Problem 1", "Problem 2"}, []string{"Answer 1 of 2 · Mastered", "Answer 2 of 2 · Mastered"}
 	}
 	for i, asked := range problems {
 		solution, err := practice.Solve(asked)

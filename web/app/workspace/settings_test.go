@@ -56,7 +56,7 @@ func TestATypedOptionIsCheckedAndThenSet(t *testing.T) {
 	for _, c := range []struct {
 		typed, actions string
 		refused        bool
-	}{{"soon", "", true}, {"50ms", "", false}, {"20", "", true}, {"20 ms", "option heartbeat 20ms", false}, {"later", "option heartbeat 20ms", true}} {
+	}{{"soon", "", true}, {"50ms", "", false}, {"20", "option heartbeat 20ms", false}, {"20 ms", "option heartbeat 20ms", false}, {"later", "option heartbeat 20ms", true}} {
 		p.Acted(func() { p.Actions.SetOption(heartbeat, c.typed) })
 		pagetest.Expect(t, "the actions after "+c.typed, p.ActionsOf(0), c.actions)
 		pagetest.Expect(t, c.typed+" is refused", p.Forms.Options[heartbeat].Problem != "", c.refused)
