@@ -146,6 +146,11 @@ func checkLessons(ctx context.Context, folder *sitegen.Content, stdout, transcri
 			status = statusUnknown
 		}
 	}
+	if len(mistakes) == 0 {
+		for _, warning := range folder.TaskWarnings(ctx) {
+			fmt.Fprintln(stdout, "warning:", warning)
+		}
+	}
 	for _, lang := range folder.Languages() {
 		for _, gap := range folder.MissingTranslations(lang) {
 			fmt.Fprintln(stdout, "warning:", gap)

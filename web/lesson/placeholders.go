@@ -36,13 +36,27 @@ func ValuesAt(run *view.Run, steps []Step, places []Place, step int, answered bo
 	return v
 }
 
-// Fill replaces the placeholders in a text. Unknown ones stay as they are and are returned.
+// SetSolved sets the values for the text of a task that the reader has solved with a number of actions.
+func (v *Values) SetSolved(task *Step, outcome TaskOutcome, actionCount int) {
+	v.Now, v.Node = outcome.At, outcome.Actor
+	v.ActionCount = actionCount
+	v.BestActionCount = len(task.Solution)
+}
+
+// blank stands for a value that is not available.
+const blank = "…"
+
+// Fill replaces the placeholders in a text. It returns those that have no value. If the run merely lacks one, such as a
+// leader, an ellipsis takes its place. Other words in braces stay, because a caption may contain a set.
 func (v *Values) Fill(text string) (filled string, unknown []string) {
 	filled = texts.Expand(text, func(name string) string {
 		if value, ok := v.lookup(name); ok {
 			return value
 		}
 		unknown = append(unknown, name)
+		if name == "node" || name == "leader" || name == "answer" {
+			return blank
+		}
 		return "{" + name + "}"
 	})
 	return filled, unknown
@@ -50,7 +64,7 @@ func (v *Values) Fill(text string) (filled string, unknown []string) {
 
 // BlankPlaceholders replaces each placeholder in a text with an ellipsis. The page shows the result until the run is loaded.
 func BlankPlaceholders(text string) string {
-	return texts.Expand(text, func(string) string { return "…" })
+	return texts.Expand(text, func(string) string { return blank })
 }
 
 // lookup returns the value of a placeholder, and whether it has one.

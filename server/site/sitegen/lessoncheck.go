@@ -259,10 +259,7 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 	c.printLine("  The solution reaches the goal %s after the last action.", wording.FormatTime(outcome.At-lastActionTime))
 
 	values.Run = &run.View
-	values.Now = outcome.At
-	values.Node = outcome.Actor
-	values.ActionCount = len(step.Solution)
-	values.BestActionCount = len(step.Solution)
+	values.SetSolved(step, outcome, len(step.Solution))
 	c.printFilled(l, &values, step.Text.Line, "  = ", step.Text.SolvedText)
 }
 
