@@ -47,6 +47,17 @@ func ResolveSolutionLine(line string, stepStart consensus.Time) (string, error) 
 	return "at " + scenario.FormatSpan(stepStart+delay) + " " + words[2], err
 }
 
+// WaitsBetweenMoves reports whether a task pauses again after each move. A paused task does so if its solution makes
+// several moves at one moment, which no reader could do while the run plays.
+func (s *Step) WaitsBetweenMoves() bool {
+	times := map[string]bool{}
+	for _, line := range s.Solution {
+		time, _, _ := strings.Cut(strings.TrimPrefix(line.Text, "at "), " ")
+		times[time] = true
+	}
+	return s.StartsPaused && len(s.Solution) > 1 && len(times) == 1
+}
+
 // Escape encodes lines of a script for the fragment of a URL. "at 20ms cut n1 > n2" becomes at_20ms_cut_n1_%3E_n2,
 // and semicolons separate the lines.
 func Escape(script string) string {

@@ -86,9 +86,7 @@ func (l *Lesson) fillPlaceholders(text string, revealed bool) string {
 	steps, index := l.located.stepsOf(l.Plan, l.StepIndex)
 	values := lesson.ValuesAt(&l.player.Sides[0].Run, steps, l.located.places, index, revealed)
 	if l.task != nil && revealed {
-		values.Now, values.Node = l.task.outcome.At, l.task.outcome.Actor
-		values.ActionCount = l.ActionsUsed
-		values.BestActionCount = len(steps[index].Solution)
+		values.SetSolved(&steps[index], l.task.outcome, l.ActionsUsed)
 	}
 	filled, _ := values.Fill(text)
 	return filled

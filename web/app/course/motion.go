@@ -123,6 +123,7 @@ func (l *Lesson) Tick(elapsed consensus.Duration) {
 		if l.player.T() > limit && l.player.IsPlaying() && !l.player.ReducedMotion {
 			l.player.ShowAsLatest(limit)
 		}
+		l.pauseIfDue()
 		l.followOutcome()
 	}
 }

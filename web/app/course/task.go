@@ -21,6 +21,7 @@ type task struct {
 	judged             runExtent          // what outcome is based on; zero while the worker computes the consequences of an action
 	hasFailed          bool               // the cursor has reached a failure
 	showsSolution      bool               // the run is a prepared solution
+	pauseAt            consensus.Time     // where the run will wait for the next move; 0 if it plays on
 }
 
 // runExtent is how much is known about a run.
@@ -32,6 +33,10 @@ type runExtent struct {
 // verdictDelayMax is the longest real time from a move that solves a task to its goal. It leaves a slow device one
 // second of the three that a reader should wait at most.
 const verdictDelayMax = 2 * consensus.Second
+
+// moveDuration is how far the run plays after a move, in a task that waits between moves. A move's effect appears only
+// after its disk write, and this is long enough for a typical one.
+const moveDuration = 3 * consensus.Millisecond / 2
 
 // solutionDurationMax limits the duration of a solution from a link, counted from the beginning of the task.
 const solutionDurationMax = 60 * consensus.Second
@@ -95,9 +100,33 @@ func (l *Lesson) handleTaskOpened(s *player.Side) {
 	awaitsMove := l.Plan.Steps[l.StepIndex].StartsPaused && l.ActionsUsed == 0
 	isLinked := l.Solution != "" && !l.player.IsPlaying()
 	l.player.SetPlaying(!isLinked && !awaitsMove)
+	l.schedulePause()
 	l.judgeTask(s)
 	if isLinked && !l.AnswerRevealed {
 		l.player.Fail(texts.Get("learn.unsolved"))
+	}
+}
+
+// schedulePause sets the moment at which the run waits for the next move, if the task does that.
+func (l *Lesson) schedulePause() {
+	l.task.pauseAt = 0
+	playsReadersMove := l.player.IsPlaying() && !l.task.showsSolution
+	if playsReadersMove && l.Plan.Steps[l.StepIndex].WaitsBetweenMoves() {
+		l.task.pauseAt = l.player.T() + moveDuration
+	}
+}
+
+// pauseIfDue keeps the run from passing the moment that schedulePause has set. It pauses only once the move is judged,
+// because a move that solves the task plays on to the goal.
+func (l *Lesson) pauseIfDue() {
+	t := l.task
+	if t.pauseAt == 0 || l.player.T() < t.pauseAt || t.outcome.IsSolved {
+		return
+	}
+	l.player.ShowAsLatest(t.pauseAt)
+	if t.judged != (runExtent{}) {
+		l.player.Pause()
+		t.pauseAt = 0
 	}
 }
 
@@ -177,6 +206,10 @@ func (l *Lesson) Setback() string {
 	case t.hasFailed:
 		return l.Fill(l.Plan.Steps[l.StepIndex].Text.FailedText)
 	case l.ActionsUsed > 0 && t.judged != runExtent{} && !t.showsSolution:
+		isWaiting := t.pauseAt != 0 || !l.player.IsPlaying()
+		if isWaiting && l.Plan.Steps[l.StepIndex].WaitsBetweenMoves() {
+			return texts.Get("learn.not-yet.paused")
+		}
 		if l.HintsShown > 0 {
 			return texts.Get("learn.not-yet.hinted")
 		}
@@ -191,7 +224,7 @@ func (l *Lesson) HasLeftStart() bool {
 	if l.task == nil {
 		return false
 	}
-	return l.ActionsUsed > 0 || l.task.hasFailed || l.Plan.Steps[l.StepIndex].StartsPaused && l.player.T() > l.Place().Start
+	return l.ActionsUsed > 0 || l.task.hasFailed || l.Plan.Steps[l.StepIndex].StartsPaused && l.player.T() > l.Place().FirstMove()
 }
 
 // RestartTask begins the task again. The hints stay open, so that the reader can follow them.
