@@ -74,7 +74,7 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 		p.Play(second / 10)
 	}
 	p.Until("a solution", func() bool { return p.Course.Lesson().AnswerRevealed })
-	p.Says("Two of five is not a majority")
+	p.Says("It takes three of five nodes")
 	if p.Course.Lesson().ActionsUsed != 3 {
 		t.Errorf("the task needed %d actions", p.Course.Lesson().ActionsUsed)
 	}
@@ -638,7 +638,7 @@ func TestCopyingASolution(t *testing.T) {
 	p.Acted(l.Solve)
 	p.Keys("ArrowRight") // skips to the end of the solution
 	pagetest.Expect(t, "the task is solved, and the run stops", l.AnswerRevealed && !p.Player.IsPlaying(), true)
-	pagetest.Contains(t, "the words for a screen reader", p.Player.Announcement, "Two of five is not a majority.")
+	pagetest.Contains(t, "the words for a screen reader", p.Player.Announcement, "It takes three of five nodes")
 	for _, c := range []struct {
 		sites       []string
 		noClipboard bool

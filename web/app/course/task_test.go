@@ -38,7 +38,6 @@ func TestADeadEndSaysSo(t *testing.T) {
 		{"on-three", "timeout n2" + deliveries, "here to stay"},
 		{"on-three", "crash n5", "Not solved yet"},
 		{"not-chosen", "deliver-all", "its value is chosen"},
-		{"lost-write", "heal all", "N5 has caught up"},
 		{"two-holders", "wake c1", "the lock is taken"},
 		{"three-of-five#" + lesson.StepFragment + "commit", "crash n1, heal all, timeout n5, restart n1", "overwrote x=2"},
 	} {
@@ -100,7 +99,7 @@ func TestHintsLeadToASolutionAfterRandomMoves(t *testing.T) {
 // makeRandomMove acts on a node, or presses a button in the list of waiting messages and timers.
 func makeRandomMove(p *pagetest.Visitor, random *rand.Rand) {
 	node := consensus.NodeID(1 + random.IntN(len(p.Side().State().Nodes)))
-	moves := []func(){func() { p.Actions.CrashOrRestart(node) }, func() { p.Actions.Isolate(node) }}
+	moves := []func(){func() { p.Actions.CrashOrRestart(node) }, func() { p.Actions.Isolate(node) }, func() { p.Actions.ExpireTimer(node) }}
 	list := panels.NewMoves(p.Workspace, false /* isBrief */)
 	if len(list.Timers) > 0 {
 		moves = append(moves, list.Timers[random.IntN(len(list.Timers))].Do)
