@@ -90,12 +90,6 @@ func TestEveryStepStopsWhereItsConditionHolds(t *testing.T) {
 // checkTask solves the task that has just begun: first move by move, and then with "Show me".
 func checkTask(p *pagetest.Visitor, step *lesson.Step) {
 	t, l, start := p.T, p.Course.Lesson(), p.Side().Cursor
-	// The chance to solve it must not pass while its text is read. These solutions fit only one moment of a repeating situation.
-	if !slices.Contains([]string{"asked-twice", "three-leaders"}, l.Name) {
-		for range 150 {
-			p.Acted(func() { p.Tick(second / 10) })
-		}
-	}
 	readAt := p.Player.T()
 	for _, line := range step.Solution {
 		words := strings.SplitN(line.Text, " ", 3)
