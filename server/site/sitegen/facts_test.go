@@ -120,7 +120,7 @@ predict who
 	places, _ := lesson.Locate(l.Steps, &r.View, consensus.Second)
 	const text = "{node} {leader} {term} {time} {elapsed} {since start} {majority}/{nodes} {answer} {best} {election-timeout-min} {open"
 	for answered, want := range map[bool]string{
-		false: "N2 {leader} 1 20 ms 10 ms 10 ms 2/3 {answer} {best} 10 s {open",
+		false: "N2 … 1 20 ms 10 ms 10 ms 2/3 … {best} 10 s {open",
 		true:  "C1 N1 1 120 ms 100 ms 110 ms 2/3 ok {best} 10 s {open",
 	} {
 		values := lesson.ValuesAt(&r.View, l.Steps, places, 1, answered)

@@ -14,6 +14,7 @@
 //	search.go       the index of the search
 //	brokenruns.go   the runs in which a rule is off, for the search and the endings of lessons
 //	lesson*.go      the lessons; docs/lessons.md describes the format
+//	taskcheck.go    plays the solutions of tasks at a reader's pace
 //	practice.go     /practice, its topics, the list of challenges, and Raft beside Paxos
 //	question*.go    /why, where each page is a short lesson in one file; see docs/questions.md
 //	article.go      /learn/write-it-in-go
