@@ -45,13 +45,19 @@ func newStudent(t *testing.T, name string) *student {
 	return &student{Visitor: p, l: l, step: &l.Plan.Steps[index]}
 }
 
-func forSampledTasks(t *testing.T, test func(*student)) {
+// delicateTasks depend most on the pace.
+var delicateTasks = []string{"forgotten-vote", "kafka", "leader-crash", "lost-write", "paxos-log", "same-term", "two-values"}
+
+// forTasks runs a test on the tasks of some lessons, or of all if names is nil.
+func forTasks(t *testing.T, names []string, test func(*student)) {
 	all, err := pagetest.AllLessons()
 	if err != nil {
 		t.Fatal(err)
 	}
-	sample := []string{"forgotten-vote", "kafka", "leader-crash", "lost-write", "paxos-log", "same-term", "two-values"}
-	for _, name := range tier.Sample(sample, slices.Sorted(maps.Keys(all))) {
+	if names == nil {
+		names = slices.Sorted(maps.Keys(all))
+	}
+	for _, name := range names {
 		if strings.Contains(all[name][lesson.StepsFile], "\ndo ") {
 			t.Run(name, func(t *testing.T) { test(newStudent(t, name)) })
 		}
@@ -120,7 +126,7 @@ func (s *student) finish(attempt string, isAsExpected bool) {
 }
 
 func TestSampledATaskWaitsForASlowReader(t *testing.T) {
-	forSampledTasks(t, func(s *student) {
+	forTasks(t, tier.Sample(delicateTasks, nil), func(s *student) {
 		for _, seconds := range tier.Sample([]consensus.Duration{0, 30}, []consensus.Duration{0, 10, 20, 30, 60, 180}) {
 			s.wait(seconds * second)
 			s.solve(second, func() {})
@@ -130,7 +136,7 @@ func TestSampledATaskWaitsForASlowReader(t *testing.T) {
 }
 
 func TestSampledATaskWaitsForSlowHands(t *testing.T) {
-	forSampledTasks(t, func(s *student) {
+	forTasks(t, tier.Sample(delicateTasks, nil), func(s *student) {
 		for gap := tier.Sample(slowHands, 2*second); gap <= slowHands; gap += 2 * second {
 			s.wait(gap)
 			s.solve(gap, func() {})
@@ -142,7 +148,7 @@ func TestSampledATaskWaitsForSlowHands(t *testing.T) {
 // A student who presses Play may miss the moment, and must then be told so.
 func TestSampledATaskEndsAfterPlay(t *testing.T) {
 	staysSolvable := []string{"asked-twice", "repair", "same-term"} // with the next request, or in the next term
-	forSampledTasks(t, func(s *student) {
+	forTasks(t, tier.Sample(delicateTasks, nil), func(s *student) {
 		if !s.step.StartsPaused {
 			return
 		}
@@ -161,7 +167,7 @@ func TestSampledATaskEndsAfterPlay(t *testing.T) {
 
 // Random moves alone hardly ever solve a task, so these students take detours from the solution.
 func TestSampledATaskJudgesDetours(t *testing.T) {
-	forSampledTasks(t, func(s *student) {
+	forTasks(t, tier.Sample(delicateTasks, nil), func(s *student) {
 		for seed := range tier.Sample[uint64](2, 20) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			gap := consensus.Duration(1+random.IntN(8)) * second
@@ -179,6 +185,7 @@ func TestSampledATaskJudgesDetours(t *testing.T) {
 func TestATaskSaysWhatHappened(t *testing.T) {
 	for _, c := range []struct{ name, moves, says string }{
 		{"kafka", "crash n2", "has never seen the book"},
+		{"kafka", "partition n2", "has never seen the book"},
 		{"kafka", "play", "still in the ISR"},
 		{"paxos-log", "crash n3", "is the leader now"},
 		{"paxos-log", "crash n1, crash n3", "Not solved yet"},
@@ -212,6 +219,14 @@ func TestATaskSaysWhatHappened(t *testing.T) {
 			pagetest.Expect(t, "starting over is offered", s.Screen().Card.CanRestart, true)
 		})
 	}
+}
+
+func TestAGoalSeesTheFirstMoveOfAPausedTask(t *testing.T) {
+	s := newStudent(t, "kafka")
+	s.step.Goal, _ = lesson.ParseFact("n2 crashed")
+	s.move("crash n2")
+	s.wait(second)
+	pagetest.Expect(t, "the task is solved", s.l.AnswerRevealed, true)
 }
 
 func TestAShortWindowStaysOpenAfterUndo(t *testing.T) {
