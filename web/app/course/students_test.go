@@ -221,6 +221,36 @@ func TestATaskSaysWhatHappened(t *testing.T) {
 	}
 }
 
+// No fact tells what is on a disk, so this task fails after a span of time, which must match the disks of its run.
+func TestATaskFailsOnceTheDisksHaveWritten(t *testing.T) {
+	s := newStudent(t, "on-disk")
+	hesitateUntil := func(moment consensus.Time) {
+		s.move("crash n1")
+		for seconds := 3600; seconds > 0 && s.Player.T() < moment; seconds-- {
+			s.wait(second)
+		}
+	}
+	finishSolution := func() {
+		for _, action := range []string{"crash n2", "crash n3", "restart n1", "restart n2", "restart n3"} {
+			s.move(action)
+		}
+		s.wait(10 * second)
+	}
+
+	hesitateUntil(61 * second)
+	pagetest.Contains(t, "the card", s.verdict(), "Even these disks finish")
+	s.finish("too late", s.l.HasFailed() && s.Screen().Card.CanRestart)
+
+	hesitateUntil(59 * second)
+	finishSolution()
+	s.finish("just in time", s.l.AnswerRevealed)
+
+	s.step.Fail = nil
+	hesitateUntil(61 * second)
+	finishSolution()
+	s.finish("carrying on after the dead end", !s.l.AnswerRevealed)
+}
+
 func TestAGoalSeesTheFirstMoveOfAPausedTask(t *testing.T) {
 	s := newStudent(t, "kafka")
 	s.step.Goal, _ = lesson.ParseFact("n2 crashed")
