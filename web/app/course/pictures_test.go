@@ -511,7 +511,7 @@ func TestATallyDoesNotAnswerTheQuestion(t *testing.T) {
 	for _, c := range []struct{ lesson, step, asked, answered string }{
 		{"leader-election", "5", "1 vote, N3", "N3 is elected"},
 		{"quorums", "3", "1 promise, N5", "N5 is elected"},
-		{"three-of-five", "3", "x=2: 2 acks, N1", "x=2: 3 acks, but old term"},
+		{"three-of-five", "3", "x=2 is on 3 of 5 nodes", "x=2: 3 acks, but old term"},
 	} {
 		p := pagetest.NewVisitor(t, pagetest.Storage{})
 		p.SetPlatform(&oneLesson{bundle: lesson.Bundle(published.Lessons[c.lesson])})

@@ -34,7 +34,7 @@ func TestVerdictsGiveTheReason(t *testing.T) {
 			"Both had a leader before the client’s last attempt, after 180\u202fms and 220\u202fms. That attempt then took 40\u202fms and 80\u202fms."},
 		"asked before there was a leader": {after(180*ms, 170*ms, 240*ms), after(220*ms, 170*ms, 280*ms),
 			"The client made its last attempt after 170\u202fms and 170\u202fms."},
-		"x answered without a leader": {after(360*ms, 90*ms, 110*ms), after(210*ms, 500*ms, 540*ms), "X answered without a leader"},
+		"x responded before it had a new leader": {after(360*ms, 90*ms, 110*ms), after(210*ms, 500*ms, 540*ms), "X responded before it had a new leader"},
 		"x had its leader later":      {after(250*ms, 100*ms, 310*ms), after(210*ms, 500*ms, 540*ms), "reached the right node later"},
 		"at once":                     {after(180*ms, 200*ms, 240*ms), after(190*ms, 190*ms, 240*ms), ""},
 	} {

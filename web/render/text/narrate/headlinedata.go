@@ -29,6 +29,11 @@ func (c *clusterFacts) describeData() string {
 	}
 
 	cell := c.leader.At(i)
+	choice := shape.Of(c.Run).Choice(shape.Moment{Run: c.Run, Cursor: c.cursor, State: c.state}, i, c.quorums)
+	if choice.Chosen && choice.Ballot == cell.Term {
+		return c.Lang.Count("single.chosen-unknown", 1, "command", wording.HeadlineCommand(c.Run, cell), "names", c.Name(c.leader.ID))
+	}
+
 	counted := c.Count(c.cursor, c.state, c.leader, i)
 	key, replies := "status.replicates", "scene.tally.acks"
 	switch {

@@ -134,7 +134,7 @@ func (o *oracle) checkScreen() {
 
 	headline := narrate.Headline(o.Run, o.Cursor)
 	if said := countPattern.FindStringSubmatch(viewtest.Plain(headline)); said != nil && said[1] != "0" { // a tally needs a node
-		agrees := func(q shape.Tally) bool { return fmt.Sprint(q.Replies.Len(), q.Needed) == said[1]+" "+said[2] }
+		agrees := func(q shape.Tally) bool { return strings.Contains(viewtest.Plain(q.Text), said[0]) }
 		if !slices.ContainsFunc(tallies, agrees) {
 			o.fail("the headline says %q, beside %+v", headline, tallies)
 		}

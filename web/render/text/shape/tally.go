@@ -292,9 +292,7 @@ func (f *tallyFinder) addHolders(q Tally, i consensus.Index, replies, text strin
 	isReported := len(leader.Peers) > 0 || !f.Run.HasPlugin() // a plugin need not report its followers' progress
 	isForgotten := q.IsComplete && !count.HasQuorum()         // for example, a follower has lost its disk since
 	switch {
-	case count.IsOldTerm && f.hidesAnswers: // it must look like any other count; add hides the threshold
-		q.Replies, q.Needed = count.Acks, sizes.DecisionSize
-	case f.IsTooOld(leader, i):
+	case f.IsTooOld(leader, i) && !f.hidesAnswers:
 		q.Replies, q.IsVoid, text = count.Acks, true, "too-old"
 	case isReported && !isForgotten && !count.IsOldTerm:
 		q.Replies, q.Needed = count.Acks, sizes.DecisionSize
