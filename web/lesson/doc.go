@@ -5,6 +5,7 @@
 //	lesson.go        a lesson and its steps; parse.go: reading them from lesson.txt
 //	text.go          en.txt and zh.txt: the texts of the steps
 //	files.go         a lesson in one file, as the page downloads it
+//	list.go          the list of a site's lessons
 //	fact.go          facts: "n2 is leader", "a client got 1"
 //	evaluator.go     whether a fact is true at a moment of a run
 //	locate.go        when each step happens in its run, and which answer is right

@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/consensus/spec"
 )
 
 const (
@@ -70,7 +69,7 @@ func (t *traffic) add(run *Run, e *trace.Event) {
 // from the votes, such as a no-op, until the leader sends a command.
 func isPartOfElection(run *Run, e *trace.Event, m *MessageRecord) bool {
 	sender := run.headState.Node(e.Node)
-	if sender == nil || e.IsClientMessage() || run.Protocol.Leadership != spec.LeaderElected {
+	if sender == nil || e.IsClientMessage() || !run.traits.electsLastingLeader {
 		return false
 	}
 	role := run.Role(sender.Role)

@@ -13,6 +13,7 @@ import (
 // traits holds what the index may assume about an algorithm. It is derived once from the protocol's properties.
 type traits struct {
 	holdsElections         bool // a node leads because it collected votes, not because it is its turn
+	electsLastingLeader    bool // the nodes vote for a leader that serves many commands
 	anyNodeProposes        bool // collecting votes is part of every proposal, and covers a single slot
 	hasSparseTerms         bool // successive terms are not consecutive numbers
 	hasBallots             bool // a term is a round and its proposer
@@ -26,6 +27,7 @@ type traits struct {
 func traitsOf(p *spec.Protocol) traits {
 	return traits{
 		holdsElections:         p.Leadership != spec.LeaderRotating,
+		electsLastingLeader:    p.Leadership == spec.LeaderElected,
 		anyNodeProposes:        p.Leadership == spec.LeaderNone,
 		hasSparseTerms:         p.TermFormat != spec.TermNumber,
 		hasBallots:             p.TermFormat == spec.TermBallot,
