@@ -105,6 +105,7 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 		}
 
 		if m.Element == "parley-play" {
+			addDiagnostic(m.Line, p.checkScriptSite(m))
 			if _, isDuplicate := figures[m.ID]; isDuplicate && m.ID != "" {
 				addDiagnostic(m.Line, fmt.Errorf("duplicate figure id %q", m.ID))
 			}

@@ -6,5 +6,6 @@
 //	address.go   reads the addresses of runs and lessons
 //	load.go      reads files and web pages, with limits on size and time
 //	check.go     finds the mistakes of a page
+//	sites.go     finds figures that the page's script cannot play
 //	replay.go    runs a recording again
 package article

@@ -17,8 +17,9 @@ type Page struct {
 	Mentions []Mention
 	Gotos    []Goto
 
-	parleySite     string // the other site from which the page loads embed.js; its figures come from there too
-	isOnParleySite bool   // the page loads embed.js from its own site
+	parleySite     string   // the other site from which the page loads embed.js; its figures come from there too
+	isOnParleySite bool     // the page loads embed.js from its own site
+	scriptHosts    []string // all hosts from which it loads embed.js, each once; "" for a relative address
 
 	isExportedLesson bool // `parley export` has made the page from a lesson
 }
@@ -143,6 +144,10 @@ func (p *Page) detectParleySite(scriptAddress string) {
 	if err != nil || path.Base(u.Path) != "embed.js" {
 		return
 	}
+	if !slices.Contains(p.scriptHosts, u.Host) {
+		p.scriptHosts = append(p.scriptHosts, u.Host)
+	}
+
 	p.isOnParleySite = u.Host == ""
 	if !p.isOnParleySite {
 		p.parleySite = cmp.Or(u.Scheme, "https") + "://" + u.Host + strings.TrimSuffix(u.EscapedPath(), "/embed.js")
