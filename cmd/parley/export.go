@@ -111,6 +111,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	}
 
 	o.applyLinkDefaults(src.look)
+	o.Lang = poster.Language(src.look.Lang, &src.recording.Script)
 	exported, err := export.Make(ctx, &src.recording.Script, o.endOf(src), o.Options)
 	switch {
 	case err == nil:
@@ -152,7 +153,6 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 
 	o.From = cmp.Or(o.From, look.T)
 	o.Theme = cmp.Or(o.Theme, look.Theme)
-	o.Lang = look.Lang
 	o.Detail = cmp.Or(o.Detail, look.Detail)
 
 	if o.IsSlide() {

@@ -132,7 +132,7 @@ func (o *exportOptions) figureOf(ctx context.Context, c *invocation, arg string)
 	if figure, err = s.offlineFigure(ctx, *o); err != nil {
 		return figure, "", wrongInput(err)
 	}
-	return figure, cmp.Or(s.address.Scenario, snippet.FileName(figure.Title), "figure"), nil
+	return figure, snippet.ExportName(s.address.Scenario, figure.Title), nil
 }
 
 // withOwnLesson checks the lesson in a folder. It returns the site with that lesson added, and the lesson's name.
@@ -198,7 +198,7 @@ func (o *exportOptions) snippetOf(figure *offline.Figure, name string) string {
 	embedding := snippet.Figure{
 		Site: folder, Title: figure.Title, Address: stem + ".html", Picture: stem + ".svg",
 		PhonePicture: stem + phonePosterSuffix,
-		ID:           "figure-" + name, // a heading with the same title gets the bare name
+		ID:           snippet.ExportID(name),
 		Attributes:   []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
 	}
 	if figure.Theme != "" { // otherwise the figure would follow the site's theme switcher

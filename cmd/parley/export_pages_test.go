@@ -219,3 +219,25 @@ func TestASnippetKeepsItsThemeAndItsTitle(t *testing.T) {
 		}
 	}
 }
+
+func TestAPosterIsInTheLanguageOfItsCaptions(t *testing.T) {
+	needSite(t)
+	for _, c := range []struct{ caption, lang, want string }{
+		{"x 被选定。", "", "承诺"},
+		{"x 被选定。", "en", "promise"},
+		{"x is chosen.", "zh", "承诺"},
+		{"The Chinese word for chosen is 选定.", "", "promise"},
+		{"x が選ばれた。", "", "promise"},
+	} {
+		script := "title X\nengine synod\nnodes 3\nclients 1\nfor 80ms\nat 10ms request c1 via n1: propose 1 x\nat 80ms mark " + c.caption
+		_, code, _ := strings.Cut(strings.TrimSpace(parley(script, "run", "-format", "link", "-").stdout), "#")
+		link := "/embed?view=flow&lang=" + c.lang + "#" + code
+
+		dir := t.TempDir()
+		made := parley("", "export", "-format", "html", "-dir", dir, link)
+		poster, _ := os.ReadFile(filepath.Join(dir, "x.svg"))
+		if !strings.Contains(string(poster), c.want) || !strings.Contains(parley("", "export", link).stdout, c.want) {
+			t.Errorf("%+v: the poster or the picture lacks that word. %s", c, made.stderr)
+		}
+	}
+}

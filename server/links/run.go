@@ -18,6 +18,7 @@ import (
 	"parley/server/internal/respond"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
+	"parley/web/render/export/snippet"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -74,7 +75,7 @@ func Read(text string) (Run, error) {
 		return Run{}, err
 	}
 	hasSameEpoch := catalog.Adapt(&rec)
-	title := cmp.Or(rec.Script.Title, defaultTitle(&rec.Script.Setup, algorithm.Protocol))
+	title := cmp.Or(rec.Script.Title, snippet.DefaultTitle(algorithm.Protocol.Title, rec.Script.Setup.Seed))
 	return Run{
 		Title: title, Description: describeRun(&rec, algorithm.Protocol), Engine: algorithm.Protocol.Name, Link: link,
 		JSON:   func() []byte { return recordingJSON(&rec, phrase.English(title), link) },
@@ -158,11 +159,6 @@ func readRecordingLink(text string) (rec replay.Recording, link string, err erro
 	}
 	catalog.Adapt(&rec)
 	return rec, a.Code, catalog.CheckNames(&rec)
-}
-
-// defaultTitle returns the title of a run whose author gave none.
-func defaultTitle(s *scenario.Setup, p *spec.Protocol) string {
-	return phrase.Format("{1}, seed {2}", p.Title, strconv.FormatUint(s.Seed, 10))
 }
 
 // describeRun returns the description of a run, as a phrase.
@@ -251,11 +247,12 @@ func findCardMoment(ctx context.Context, run *Run, look Look) (*poster.Moment, e
 		return run.placeholderMoment(), nil
 	}
 	options := look.PosterOptions(run.End)
+	options.Lang = poster.Language(look.Lang, &run.Script)
 	moment, err := poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
-	if err != nil || options.Lang == "" || raster.HasGlyphs(moment.Title+moment.Description) {
+	if err != nil || options.Lang == texts.English || raster.HasGlyphs(moment.Title+moment.Description) {
 		return moment, err
 	}
-	options.Lang = ""
+	options.Lang = texts.English
 	return poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
 }
 

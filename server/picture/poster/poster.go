@@ -92,7 +92,7 @@ func runToStill(ctx context.Context, script *scenario.Script, options Options, b
 	if err != nil {
 		return nil, view.Scene{}, err
 	}
-	r.View.SetLanguage(texts.For(options.Lang))
+	r.View.SetLanguage(texts.For(Language(options.Lang, script)))
 	if !hasFlow {
 		return r, scene.Still(&r.View, at), nil
 	}

@@ -229,7 +229,7 @@ func TestCaptionLinksComeOnlyWithASnippetThatObeysThem(t *testing.T) {
 	d.HandleCommand("suggest", "")
 	for format, want := range map[string]bool{"html": true, "mdx": true, "markdown": false, "iframe": false, "script": false} {
 		d.HandleCommand("form", format)
-		if got := strings.Contains(d.Form(), "data-parley-goto"); got != want {
+		if got := strings.Contains(d.Form(), `id="draft-links"`); got != want {
 			t.Errorf("%s has links to captions: %t, want %t", format, got, want)
 		}
 	}

@@ -250,13 +250,18 @@ func (d *Draft) snippetSection(titleKey string) string {
 	if !d.usesServer() && d.snippetFormat != "iframe" && d.snippetFormat != scriptFormat {
 		html += fillHTML(`<button type="button" data-page="poster">{draft.poster}</button>`)
 	}
-	if links := d.CaptionLinks(); links != "" {
-		html += fillHTML(`<h3 class="links">{draft.links}</h3><p class="aside">{draft.links.says}</p>
-<textarea id="draft-links" readonly rows="4" spellcheck="false" aria-label="{draft.links}">{links}</textarea>
-<button type="button" data-page="copy draft-links">{copy}</button>`,
-			"links", links, "copy", d.copyLabel("draft-links", "share.copy"))
+	return html + d.linksField("draft-links", "draft.links.says", d.CaptionLinks()) + `</section>`
+}
+
+// linksField returns a field with links to the captions, or "" if there are none. Its note says which figure they control.
+func (d *Draft) linksField(id, noteKey, links string) string {
+	if links == "" {
+		return ""
 	}
-	return html + `</section>`
+	return fillHTML(`<h3 class="links">{draft.links}</h3><p class="aside" id="{id}-note">{note}</p>
+<textarea id="{id}" readonly rows="4" spellcheck="false" aria-label="{draft.links}" aria-describedby="{id}-note">{links}</textarea>
+<button type="button" data-page="copy {id}">{copy}</button>`,
+		"id", id, "note", texts.Get(noteKey), "links", links, "copy", d.copyLabel(id, "share.copy"))
 }
 
 // pageSection returns the ways to publish without a Parley site: the command that exports the figure, the button that
@@ -267,6 +272,7 @@ func (d *Draft) pageSection(titleKey string) string {
 <textarea id="draft-command" readonly rows="3" spellcheck="false" aria-label="{draft.command}">{command}</textarea>
 <button type="button" data-page="copy draft-command">{copy}</button>`,
 		"command", d.ExportCommand(), "copy", d.copyLabel("draft-command", "draft.command.copy"))
+	html += d.linksField("draft-command-links", "draft.command.links", d.ExportLinks())
 	if d.IsStatic {
 		return html + `</section>`
 	}

@@ -1,7 +1,9 @@
 package figureedit
 
 import (
+	"cmp"
 	"encoding/base64"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -9,6 +11,7 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 	"parley/web/render/export/snippet"
 	"parley/web/render/model/playback"
 	"parley/web/render/picture/display"
@@ -253,8 +256,32 @@ func (d *Draft) CaptionLinks() string {
 	if !d.isElement() {
 		return ""
 	}
+	return d.linksTo(d.elementID())
+}
 
-	id := snippet.EscapeText(d.elementID())
+// ExportLinks is like CaptionLinks, for the figure that ExportCommand writes.
+func (d *Draft) ExportLinks() string {
+	if d.isScenario() {
+		return d.linksTo(snippet.ExportID(d.scenarioName))
+	}
+
+	// The export is named after its title in the figure's language.
+	title := cmp.Or(d.title, snippet.DefaultTitle(d.run.Protocol.Title, d.original.Script.Setup.Seed))
+	isBuiltIn := d.title == "" || slices.ContainsFunc(library.All(), func(e library.Entry) bool { return e.Title == d.title })
+	switch {
+	case d.look.Lang == texts.Page().Code():
+		title = texts.Sentence(title)
+	case d.look.Lang == "", d.look.Lang == texts.English, !isBuiltIn:
+		title = phrase.English(title)
+	default:
+		return "" // the page has not loaded that translation
+	}
+	return d.linksTo(snippet.ExportID(snippet.ExportName("", title)))
+}
+
+// linksTo returns a link to each caption of the figure whose element has an id.
+func (d *Draft) linksTo(id string) string {
+	id = snippet.EscapeText(id)
 	links := ""
 	for i, caption := range d.captions {
 		if d.isInTimeRange(caption.At) {

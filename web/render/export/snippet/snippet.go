@@ -2,8 +2,12 @@
 package snippet
 
 import (
+	"cmp"
+	"strconv"
 	"strings"
 	"unicode"
+
+	"parley/internal/phrase"
 )
 
 // Forms are the forms in which a figure can be put into a page.
@@ -114,12 +118,14 @@ func (f *Figure) element(form string) string {
 	// The styles reserve the space, so that nothing jumps when the figure starts. They also override the page's rules for
 	// links and images: reveal.js positions its links, which would leave the picture no width.
 	image := `<img ` + source("src", f.Picture) + ` alt="` + EscapeText(f.Title) + `" width="640" height="` + wide + `"` +
-		style("position:absolute;inset:0;width:100%;height:100%;margin:0") + ` />`
+		style("position:var(--parley-place);inset:0;width:100%;height:100%;margin:0") + ` />`
 	if f.PhonePicture != "" {
 		image = `<picture><source media="(max-width:599px)" ` + source(srcset, f.PhonePicture) + ` />` + image + `</picture>`
 	}
 
-	return `<parley-play` + f.attributesHTML() + style("display:block;position:relative;padding-top:"+HeightCSS(narrow, wide, "100%")) + `>
+	// The picture inherits its positioning, so it returns to the text if a sanitizer removes the element.
+	box := style("--parley-place:absolute;display:block;position:relative;padding-top:" + HeightCSS(narrow, wide, "100%"))
+	return `<parley-play` + f.attributesHTML() + box + `>
   <a ` + urlAttribute("href", f.Address) + style("position:static") + `>` + image + `</a>
 </parley-play>`
 }
@@ -168,3 +174,14 @@ func FileName(title string) string {
 	name := strings.Join(words, "-")
 	return strings.ToValidUTF8(name[:min(len(name), fileNameBytesMax)], "")
 }
+
+// DefaultTitle returns the title of a run whose author gave none, as a phrase.
+func DefaultTitle(algorithm string, seed uint64) string {
+	return phrase.Format("{1}, seed {2}", algorithm, strconv.FormatUint(seed, 10))
+}
+
+// ExportName returns the name of an exported figure's files. scenario is "" unless the run is an unedited scenario.
+func ExportName(scenario, title string) string { return cmp.Or(scenario, FileName(title), "figure") }
+
+// ExportID returns the id of the element of an exported figure. A heading with the same title would get the bare name.
+func ExportID(name string) string { return "figure-" + name }
