@@ -55,6 +55,7 @@ function page() {
         },
         location: new URL("https://blog.example/article/"),
         addEventListener() {},
+        matchMedia: () => ({}),
     });
     return elements;
 }

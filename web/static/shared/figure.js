@@ -17,7 +17,7 @@ export function defineFigure(site) {
     // A loading iframe is transparent. If it were hidden, Chrome would give it no animation frames on another site.
     const sheet = new CSSStyleSheet();
     sheet.replaceSync(`
-        :host{display:block;position:relative;overflow:hidden;aspect-ratio:var(--parley-ratio,4/3)}
+        :host{display:block;position:relative;overflow:hidden;aspect-ratio:var(--parley-ratio,4/3);text-decoration-color:color-mix(in srgb,currentColor,currentColor)}
         :host([height]){aspect-ratio:auto;padding-top:clamp(var(--parley-wide),(560px - 100%)*999,var(--parley-narrow))}
         :host([height]) :is(slot,img){position:absolute;inset:0}
         ::slotted(a){position:static!important}
@@ -27,6 +27,8 @@ export function defineFigure(site) {
         button{background:none;cursor:pointer;color:#fff;font:600 14px system-ui}
         button::before{content:attr(data-says);position:absolute;left:8px;bottom:5px;width:48px;border-radius:8px;background:#17191d;box-shadow:0 0 0 1px #fff;line-height:34px}
         button:focus-visible{outline:3px solid #1f5fd0;outline-offset:-3px}
+        p{position:absolute;bottom:0;margin:0;width:100%;background:Canvas}
+        a{display:block;white-space:nowrap}
         [hidden]{display:none}
         @media print{:host{color-scheme:light!important}iframe,button{display:none}:is(slot,img)[hidden]{display:block}}`);
 
@@ -78,7 +80,7 @@ export function defineFigure(site) {
 
         connectedCallback() {
             figures.add(this);
-            this.shadowRoot || this.build();
+            this.shadowRoot ? this.tint() : this.build();
             watcher.observe(this);
             this.getAttribute("load") === "now" && this.start();
         }
@@ -110,7 +112,19 @@ export function defineFigure(site) {
             this.cover = make("button", {ariaLabel: label, onclick: () => this.start()});
             root.append(this.poster, this.cover);
             this.stop();
-            this.cover.hidden = !address;
+            address || this.refuse();
+        }
+
+        // refuse says that the figure is not on the site of this script, and links to it.
+        refuse() {
+            const text = /^zh/.test(this.getAttribute("lang") || navigator.language)
+                ? "无法播放：与 embed.js 不同源。"
+                : "Can't play: embed.js is from another site.";
+            const note = make("p", {textContent: text});
+            const link = make("a", {textContent: this.getAttribute("src"), href: this.getAttribute("src")});
+            /^http/.test(link.href) && note.append(link);
+            this.cover.replaceWith(note);
+            setTimeout(() => this.hear({parley: version, type: "error", text})); // a framework adds its listeners later
         }
 
         // fit gives the figure its height: that of a narrow figure, and that of a wide one. A page may
@@ -135,6 +149,11 @@ export function defineFigure(site) {
         tint() {
             const given = this.getAttribute("theme");
             this.style.colorScheme = given === "auto" ? "" : given;
+            // Unless the page names one scheme, it is dark if its text is bright. The style sheet converts that color to sRGB.
+            const green = /srgb \S+ (\S+)/.exec(getComputedStyle(this).textDecorationColor);
+            if (green && !this.scheme()) {
+                this.style.colorScheme = green[1] > 0.55 ? "dark" : "light";
+            }
             const to = this.scheme();
             if (this.frame && this.tinted !== to) {
                 this.tinted = to;
@@ -315,13 +334,16 @@ export function defineFigure(site) {
             return;
         }
         customElements.define("parley-play", Figure);
-        // The switch of a page for its theme changes an attribute of one of these.
-        const watch = new MutationObserver(() => {
+        const tintAll = () => {
             for (const figure of figures) {
                 figure.tint();
             }
-        });
+        };
+        // The switch of a page for its theme changes an attribute of one of these. Its colors may fade, or follow the system.
+        const watch = new MutationObserver(tintAll);
         [document.documentElement, document.body].map((e) => watch.observe(e, {attributes: true}));
+        addEventListener("transitionend", tintAll);
+        matchMedia("(prefers-color-scheme:dark)").onchange = tintAll;
     };
     document.readyState === "loading" ? addEventListener("DOMContentLoaded", define) : define();
 
