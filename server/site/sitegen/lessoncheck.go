@@ -279,7 +279,9 @@ func (c *checker) solutionScript(
 		if script, ok = c.parseScript("lesson.txt", text, line.Number); !ok {
 			return scenario.Script{}, 0, false
 		}
-		lastActionTime = script.Actions[len(script.Actions)-1].At
+		if n := len(script.Actions); n > 0 { // a line may be a caption
+			lastActionTime = script.Actions[n-1].At
+		}
 	}
 	script, _ = scenario.ParseFor(text, catalog.Known()) // the loop has checked this text
 	return script, lastActionTime, true

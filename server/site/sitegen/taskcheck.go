@@ -63,10 +63,11 @@ func (c *checker) checkPaces(steps []lesson.Step) {
 // playSolutionAt plays the solution of a task with its first action at firstMove. It returns what goes wrong, or "".
 func (c *checker) playSolutionAt(step *lesson.Step, place *lesson.Place, firstMove consensus.Time, values lesson.Values) string {
 	script, lastMove, ok := c.solutionScript(step, place.Start)
-	if !ok {
+	first := slices.IndexFunc(script.Actions, func(a scenario.Action) bool { return a.At > place.Start })
+	if !ok || first < 0 {
 		return ""
 	}
-	moves := script.Actions[len(script.Actions)-len(step.Solution):]
+	moves := script.Actions[first:]
 	shift := firstMove - moves[0].At
 	for i := range moves {
 		moves[i].At += shift

@@ -50,3 +50,17 @@ func TestExtendedBuiltInTasksHaveNoWarnings(t *testing.T) {
 		t.Error(warning)
 	}
 }
+
+func TestASolutionMayHaveACaption(t *testing.T) {
+	all, err := Read(fstest.MapFS{
+		"lesson.txt": {Data: []byte("lesson own\ndo crash\ngoal n1 is down\nsolution at +5ms mark Now\nsolution at +15ms crash n1\n")},
+		"run.txt":    {Data: []byte("nodes 3\nfor 1s\n")},
+		"en.txt":     {Data: []byte("title: T\nabout: A\nlearned: L\n== crash\n# T\nCrash it.\n! Hint.\n= Done.\n")},
+	}, "a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := fmt.Sprint(all.Check(t.Context(), nil), all.TaskWarnings(t.Context())); got != "[] []" {
+		t.Error(got)
+	}
+}
