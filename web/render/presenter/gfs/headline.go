@@ -95,7 +95,7 @@ func (c *chunk) describeRecord(key string, n *trace.Node, i consensus.Index) str
 // WhyUncommitted says what a primary's oldest open append waits for. A failed one waits for nothing.
 func (*Presenter) WhyUncommitted(m shape.Moment, primary *trace.Node, _ consensus.Index) []string {
 	run, st := m.Run, m.State
-	c := chunkAt(shape.Moment{Run: run, Cursor: run.CursorAt(st.T), State: st})
+	c := chunkAt(m)
 	switch {
 	case c.primary != primary || c.open == 0:
 		return nil

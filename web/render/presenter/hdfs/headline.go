@@ -108,10 +108,9 @@ func describeVacancy(m shape.Moment) string {
 
 // WhyUncommitted also names the JournalNodes that the NameNode does not even ask.
 func (p *Presenter) WhyUncommitted(m shape.Moment, active *trace.Node, i consensus.Index) []string {
-	run, st := m.Run, m.State
 	sentences := p.Presenter.WhyUncommitted(m, active, i)
 	if skipped := active.Replicas[consensus.FencedReplicas]; skipped.Len() > 0 {
-		sentences = append(sentences, say(shape.Moment{Run: run, State: st}, "skips", active, skipped))
+		sentences = append(sentences, say(m, "skips", active, skipped))
 	}
 	return sentences
 }

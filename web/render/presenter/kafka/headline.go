@@ -93,7 +93,7 @@ func (*Presenter) WhyUncommitted(m shape.Moment, leader *trace.Node, i consensus
 		return []string{run.Lang.Get("replicas.status.frozen", "n", strconv.Itoa(n), "needed", strconv.Itoa(q.DecisionSize))}
 	}
 
-	awaited := awaitedReplicas(shape.Moment{Run: run, State: st}, leader, i)
+	awaited := awaitedReplicas(m, leader, i)
 	entry := leader.At(i)
 	if awaited.Len() == 0 { // the last fetch has arrived, but the commit is a later event
 		return nil
