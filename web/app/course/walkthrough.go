@@ -61,7 +61,9 @@ func (c *Course) PollFoundRun() {
 		c.openWalkthrough(found, outcome)
 	case found.Step > 0: // the link names a step, but its run has no walkthrough
 		c.ws.Opening.Found = nil
-		c.playLinkedCaptions()
+		if c.ws.Share.ShowsOriginal() {
+			c.playLinkedCaptions()
+		}
 	default:
 		c.ws.Opening.Found = nil
 		c.ws.FocusSide(found.Side)
