@@ -97,7 +97,7 @@ func TestExtendedExportedFigureInABlog(t *testing.T) {
 		link := site.URL + "/s/raft-minority"
 		p.Go(publish("two.html", snippet+`<parley-play id="other" src="`+link+`"></parley-play>
 			<parley-play id="hostile" src="javascript:alert(1)"></parley-play>`))
-		p.Wait(heard("other", "error") + `[0]?.text.includes("another site")`)
+		p.Wait(heard("other", "error") + `[0]?.text.includes("can't play")`)
 		p.Wait(`other.shadowRoot.querySelector("p").checkVisibility() && other.shadowRoot.querySelector("a").href === ` + quote(link))
 		p.Wait(heard("hostile", "error") + `.length === 1 && !hostile.shadowRoot.querySelector("a")`)
 	})

@@ -23,7 +23,10 @@ func (p *Page) checkScriptSite(m *Mention) error {
 	figureHost := cmp.Or(src.Host, ownHost)
 
 	// Beside an exported figure, the page's own script comes from that export, and not from a Parley site.
-	isExported := func(other Mention) bool { return other.isFigure() && isHTML(other.RawAddress) }
+	isExported := func(other Mention) bool {
+		u, err := url.Parse(other.RawAddress)
+		return err == nil && other.isFigure() && isHTML(u.Path)
+	}
 	isBesideExport := !isExported(*m) && slices.ContainsFunc(p.Mentions, isExported)
 	namesOneSite := len(p.scriptHosts) == 1 && !isBesideExport
 

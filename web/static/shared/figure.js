@@ -27,8 +27,8 @@ export function defineFigure(site) {
         button{background:none;cursor:pointer;color:#fff;font:600 14px system-ui}
         button::before{content:attr(data-says);position:absolute;left:8px;bottom:5px;width:48px;border-radius:8px;background:#17191d;box-shadow:0 0 0 1px #fff;line-height:34px}
         button:focus-visible{outline:3px solid #1f5fd0;outline-offset:-3px}
-        p{position:absolute;bottom:0;margin:0;width:100%;background:Canvas}
-        a{display:block;white-space:nowrap}
+        p{position:absolute;inset:auto 0 0;margin:0;padding:8px;background:#17191d;color:#fff;font:600 14px system-ui}
+        a{color:#fff}
         [hidden]{display:none}
         @media print{:host{color-scheme:light!important}iframe,button{display:none}:is(slot,img)[hidden]{display:block}}`);
 
@@ -117,12 +117,10 @@ export function defineFigure(site) {
 
         // refuse says that the figure is not on the site of this script, and links to it.
         refuse() {
-            const text = /^zh/.test(this.getAttribute("lang") || navigator.language)
-                ? "无法播放：与 embed.js 不同源。"
-                : "Can't play: embed.js is from another site.";
+            const text = "This figure can't play: its src is not on the site of embed.js. ";
             const note = make("p", {textContent: text});
-            const link = make("a", {textContent: this.getAttribute("src"), href: this.getAttribute("src")});
-            /^http/.test(link.href) && note.append(link);
+            const link = make("a", {textContent: "Open it", href: this.getAttribute("src")});
+            /^https?:/.test(link.href) && note.append(link);
             this.cover.replaceWith(note);
             setTimeout(() => this.hear({parley: version, type: "error", text})); // a framework adds its listeners later
         }

@@ -3,7 +3,6 @@ package figureedit
 import (
 	"cmp"
 	"encoding/base64"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -267,7 +266,7 @@ func (d *Draft) ExportLinks() string {
 
 	// The export is named after its title in the figure's language.
 	title := cmp.Or(d.title, snippet.DefaultTitle(d.run.Protocol.Title, d.original.Script.Setup.Seed))
-	isBuiltIn := d.title == "" || slices.ContainsFunc(library.All(), func(e library.Entry) bool { return e.Title == d.title })
+	isBuiltIn := d.title == "" || d.scenarioName != "" && d.title == d.original.Script.Title
 	switch {
 	case d.look.Lang == texts.Page().Code():
 		title = texts.Sentence(title)
