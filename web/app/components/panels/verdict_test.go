@@ -35,8 +35,8 @@ func TestVerdictsGiveTheReason(t *testing.T) {
 		"asked before there was a leader": {after(180*ms, 170*ms, 240*ms), after(220*ms, 170*ms, 280*ms),
 			"The client made its last attempt after 170\u202fms and 170\u202fms."},
 		"x responded before it had a new leader": {after(360*ms, 90*ms, 110*ms), after(210*ms, 500*ms, 540*ms), "X responded before it had a new leader"},
-		"x had its leader later":      {after(250*ms, 100*ms, 310*ms), after(210*ms, 500*ms, 540*ms), "reached the right node later"},
-		"at once":                     {after(180*ms, 200*ms, 240*ms), after(190*ms, 190*ms, 240*ms), ""},
+		"x had its leader later":                 {after(250*ms, 100*ms, 310*ms), after(210*ms, 500*ms, 540*ms), "reached the right node later"},
+		"at once":                                {after(180*ms, 200*ms, 240*ms), after(190*ms, 190*ms, 240*ms), ""},
 	} {
 		got := explainGap("X", "Y", c.x, c.y)
 		if c.want == "" && got != "" || !strings.Contains(got, c.want) {

@@ -203,7 +203,9 @@ func TestTalliesMatchARecount(t *testing.T) {
 				for i := range run.Len() - 1 {
 					switch e := run.Event(i); {
 					case e.Kind == trace.Boot:
-						isForgotten := func(old *trace.Event) bool { return !p.IsByzantine() || old.Kind != trace.Rule || old.Signer() != old.Node }
+						isForgotten := func(old *trace.Event) bool {
+							return !p.IsByzantine() || old.Kind != trace.Rule || old.Signer() != old.Node
+						}
 						nodes[e.Node-1] = recount{protocol: p, events: slices.DeleteFunc(nodes[e.Node-1].events, isForgotten)} // it stores its own votes
 					case e.Kind.IsNote():
 						nodes[e.Node-1].events = append(nodes[e.Node-1].events, e)
