@@ -177,7 +177,7 @@ var speakers = []string{
 	"server/internal/respond", "server/links", "live/room", "server/roomhttp", "server/site", "consensus/lab/practice/homework", "web/render/export/gradebook",
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/internal/webworker", "wasm/tools/tester",
 	"web/render/picture/cluster", "web/render/model/view",
-	"web/render/model/playback", "web/render/export", "web/render/export/slide", "consensus/lab/initial",
+	"web/render/model/playback", "web/render/export", "web/render/export/slide", "web/render/export/snippet/names.go", "consensus/lab/initial",
 	"consensus/lab/whatif", "consensus/lab/whatif/result", "consensus/lab/scope", "consensus/lab/verdict",
 }
 
