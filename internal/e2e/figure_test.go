@@ -345,7 +345,7 @@ func TestFigureElsewhere(t *testing.T) {
 		<script async src="PARLEY/embed.js"></script>`))
 	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
 	p.Wait(`document.getElementById("a").shadowRoot && document.getElementById("a").shadowRoot.querySelector("img").naturalWidth > 0`)
-	if Eval[bool](p, `!`+startButton("b")+`.hidden || (document.getElementById("b").start(), document.getElementById("b").shadowRoot.querySelector("iframe") !== null)`) {
+	if Eval[bool](p, startButton("b")+` !== null || (document.getElementById("b").start(), document.getElementById("b").shadowRoot.querySelector("iframe") !== null)`) {
 		t.Error("a figure of another site than the loader's can be started")
 	}
 	// Somebody else says that he is the figure.
