@@ -98,7 +98,7 @@ func New(c Config) (*Handler, error) {
 		h.config.DrawCard = drawCard
 		h.config.PlaceholderSVG = sync.OnceValue(poster.PlaceholderSVG)
 	}
-	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.ReadSiteFile, Page: c.EmbedHTML}).Programs)
+	h.offlinePrograms = sync.OnceValues(func() ([]byte, error) { return offline.Programs(c.ReadSiteFile) })
 
 	err := h.recordingPost.TrustOrigins(c.Origins)
 	if err != nil {

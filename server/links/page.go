@@ -1,13 +1,13 @@
 package links
 
 import (
-	"html"
 	"net/http"
 	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
 
+	"parley/internal/markup"
 	"parley/server/internal/respond"
 	"parley/server/picture/raster"
 )
@@ -56,7 +56,7 @@ func (h *Handler) servePlayground(w http.ResponseWriter, r *http.Request, id str
 
 // fillPlayground returns the playground with the run in it, and with more elements in its head.
 func (r *Run) fillPlayground(playground respond.Page, head string) []byte {
-	return playground.Fill(html.EscapeString(r.Title)+" – Parley", html.EscapeString(r.Description), "\n"+head+r.recordingTag())
+	return playground.Fill(markup.Escape(r.Title)+" – Parley", markup.Escape(r.Description), "\n"+head+r.recordingTag())
 }
 
 // previewTags returns the elements from which chat apps, other sites and the loading page make a preview of a short link.
@@ -139,9 +139,9 @@ func (r *Run) fillEmbedPage(embed respond.Page, tags, defaultQuery, playgroundUR
 		tags += metaTag("parley-look", defaultQuery)
 	}
 	return embed.Fill(
-		html.EscapeString(r.Title)+" – Parley", "\n"+tags,
-		html.EscapeString(r.Title), html.EscapeString(playgroundURL), html.EscapeString(posterURL),
-		html.EscapeString(r.Title+". "+r.Description),
+		markup.Escape(r.Title)+" – Parley", "\n"+tags,
+		markup.Escape(r.Title), markup.Escape(playgroundURL), markup.Escape(posterURL),
+		markup.Escape(r.Title+". "+r.Description),
 	)
 }
 

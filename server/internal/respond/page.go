@@ -3,8 +3,9 @@ package respond
 import (
 	"bytes"
 	"errors"
-	"html"
 	"strings"
+
+	"parley/internal/markup"
 )
 
 // Slot is the part of a page between the strings Before and After. If After is empty, the slot is empty and directly
@@ -60,7 +61,7 @@ func Tag(name string, attributes ...string) string {
 	var b strings.Builder
 	b.WriteString("    <" + name)
 	for i := 0; i+1 < len(attributes); i += 2 {
-		b.WriteString(" " + attributes[i] + `="` + html.EscapeString(attributes[i+1]) + `"`)
+		b.WriteString(" " + attributes[i] + `="` + markup.Escape(attributes[i+1]) + `"`)
 	}
 	b.WriteString(">\n")
 	return b.String()

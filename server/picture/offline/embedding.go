@@ -2,7 +2,6 @@ package offline
 
 import (
 	"encoding/base64"
-	"html"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,7 +27,7 @@ const coverTemplate = `<style>a{position:fixed;inset:0;font:14px system-ui}` +
 func (f *Figure) embedHTML(fileName string) string {
 	title := strings.ReplaceAll(snippet.EscapeText(f.Title), "'", "&#39;") // draft.js takes the first href='…' for the file's name
 	pictures := base64.StdEncoding.EncodeToString(compress(slices.Concat(f.Narrow.SVG, f.Wide.SVG)))
-	placeholders := strings.NewReplacer("{file}", html.EscapeString(fileName), "{title}", title, "{pictures}", pictures)
+	placeholders := strings.NewReplacer("{file}", snippet.EscapeParameter(fileName), "{title}", title, "{pictures}", pictures)
 	coverHTML := placeholders.Replace(coverTemplate)
 	height := snippet.HeightCSS(strconv.Itoa(f.Narrow.Height), strconv.Itoa(f.Wide.Height), "100%")
 	return `<div style="position:relative;padding-top:` + height + `">` +

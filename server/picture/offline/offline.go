@@ -14,12 +14,13 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"html"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+
+	"parley/internal/markup"
 )
 
 // ReadFileFunc returns the content of a file of the site.
@@ -48,7 +49,8 @@ type Picture struct {
 //go:embed serve.js
 var serveScript []byte
 
-// These patterns find references to assets, and the elements of embed.html that are replaced.
+// These patterns find references to assets, and the elements of embed.html that are replaced. Escaped text has no
+// double quotes, so only assetReference could match it.
 var (
 	assetReference   = regexp.MustCompile(`/assets/[A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9]`)
 	styleSheet       = regexp.MustCompile(`<link rel="stylesheet" href="\.?(/assets/[^"]+)">`)
@@ -72,7 +74,7 @@ const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-uns
 // SingleFile returns the page as one file. The file begins with a comment that holds the HTML to paste into an article.
 // That HTML refers to the file as fileName.
 func (f *Figure) SingleFile(fileName string) ([]byte, error) {
-	programs, err := f.Programs()
+	programs, err := Programs(f.ReadSiteFile)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +82,7 @@ func (f *Figure) SingleFile(fileName string) ([]byte, error) {
 	return slices.Concat(before, programs, after), err
 }
 
-// SplitAtPrograms returns the parts of [Figure.SingleFile] before and after [Figure.Programs].
+// SplitAtPrograms returns the parts of [Figure.SingleFile] before and after [Programs].
 func (f *Figure) SplitAtPrograms(fileName string) (before, after []byte, err error) {
 	licenses, err := f.ReadSiteFile("licenses.txt")
 	if err != nil {
@@ -96,7 +98,7 @@ func (f *Figure) SplitAtPrograms(fileName string) (before, after []byte, err err
 // WithSharedScript returns the page, and the name and content of a script that has to be in the same folder. All pages
 // share that script.
 func (f *Figure) WithSharedScript() (page []byte, name string, shared []byte, err error) {
-	if shared, err = f.Programs(); err != nil {
+	if shared, err = Programs(f.ReadSiteFile); err != nil {
 		return nil, "", nil, err
 	}
 	sum := sha256.Sum256(shared)
@@ -107,11 +109,18 @@ func (f *Figure) WithSharedScript() (page []byte, name string, shared []byte, er
 
 // Programs returns one script that embeds all files that the page would load from the site, such as its WebAssembly
 // programs. The script takes several megabytes, and is the same for all figures.
-func (f *Figure) Programs() ([]byte, error) {
+func Programs(readSiteFile ReadFileFunc) ([]byte, error) {
+	// Only a page without a run is searched for assets, because a title may look like the address of one.
+	emptyPage, err := readSiteFile("embed.html")
+	if err != nil {
+		return nil, fmt.Errorf("read a site file: %w", err)
+	}
+	f := Figure{ReadSiteFile: readSiteFile, Page: emptyPage}
 	page, err := f.inlineAssets()
 	if err != nil {
 		return nil, err
 	}
+
 	files := map[string]siteFile{}
 	todo := assetReference.FindAllString(page, -1)
 	for len(todo) > 0 {
@@ -215,7 +224,7 @@ func (f *Figure) splitAtScripts(scriptSources string) (head, rest string, err er
 	}
 	base := ""
 	if f.HomeURL != "" { // the base element follows the scripts, because their addresses are relative
-		base = `<base href="` + html.EscapeString(f.HomeURL) + `/">` + "\n"
+		base = `<base href="` + markup.Escape(f.HomeURL) + `/">` + "\n"
 	} else {
 		page = openLink.ReplaceAllString(page, `<a id="open" hidden `)
 	}

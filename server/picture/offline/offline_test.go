@@ -26,9 +26,12 @@ func site() fstest.MapFS {
 }
 
 func figure(home string) *Figure {
-	return &Figure{ReadSiteFile: site().ReadFile, Placeholder: []byte("<svg>picture</svg>"), HomeURL: home, Page: []byte(`<head><meta charset="utf-8">
+	page := []byte(`<head><meta charset="utf-8">
 <link rel="icon" href="` + asset("icon", "svg") + `" type="image/svg+xml"><link rel="stylesheet" href="` + asset("page", "css") + `">
-<script src="` + asset("boot", "js") + `"></script></head><a id="open" href="/#1">Open</a><img id="still" src="/poster.svg">`)}
+<script src="` + asset("boot", "js") + `"></script></head><a id="open" href="/#1">Open</a><img id="still" src="/poster.svg">`)
+	files := site()
+	files["embed.html"] = &fstest.MapFile{Data: page}
+	return &Figure{ReadSiteFile: files.ReadFile, Placeholder: []byte("<svg>picture</svg>"), HomeURL: home, Page: page}
 }
 
 func TestWhole(t *testing.T) {

@@ -19,8 +19,9 @@ export function save(name, blob) {
 
 // pngOf returns a plot as a PNG with twice its size, in the colors that the page has now.
 export async function pngOf(svg, scheme) {
+    const themed = svg.replace('style="color-scheme:light dark', `style="color-scheme:${scheme}`);
     const image = new Image();
-    image.src = `data:image/svg+xml,${encodeURIComponent(svg.replace("color-scheme:light dark", `color-scheme:${scheme}`))}`;
+    image.src = `data:image/svg+xml,${encodeURIComponent(themed)}`;
     await image.decode();
     const canvas = Object.assign(document.createElement("canvas"), {width: 2 * image.width, height: 2 * image.height});
     canvas.getContext("2d").drawImage(image, 0, 0, canvas.width, canvas.height);
@@ -29,17 +30,10 @@ export async function pngOf(svg, scheme) {
 
 // snippetOf returns the HTML that puts an experiment into an article. It shows picture until the reader starts it.
 export function snippetOf(svg, picture, figure) {
-    const plot = new DOMParser().parseFromString(svg, "image/svg+xml").documentElement;
-    const image = document.createElement("img");
-    for (const [name, from] of [
-        ["alt", "aria-label"],
-        ["width", "width"],
-        ["height", "height"],
-    ]) {
-        image.setAttribute(name, plot.getAttribute(from));
-    }
+    // The values are copied from the source, because parsing them would undo the escaping of template tags.
+    const [alt, width, height] = ["aria-label", "width", "height"].map((name) => svg.match(` ${name}="(.*?)"`)[1]);
     return `<script src="${inSite("/embed.js")}" defer></script>
 <parley-play src="${figure}">
-  ${image.outerHTML.replace("<img", `<img src="${picture}"`).replace(/>$/, " />")}
+  <img src="${picture}" alt="${alt}" width="${width}" height="${height}" />
 </parley-play>`;
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"parley/internal/markup"
 )
 
 // EscapeHTML makes text safe in HTML that goes straight to a browser, also between the double quotes of an attribute.
@@ -12,18 +14,14 @@ func EscapeHTML(s string) string { return htmlEscaper.Replace(s) }
 
 var htmlEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&#34;")
 
-// EscapeText is like EscapeHTML, for text that an author pastes into the source of an article. There it also passes through
-// Markdown, which MkDocs applies even inside an attribute, and through MDX or a template language, which would run it as code.
+// EscapeText is like markup.Escape, for text that an author pastes into the source of an article. There it also passes through
+// Markdown, which MkDocs applies even inside an attribute.
 func EscapeText(s string) string {
 	var b strings.Builder
-	for _, c := range autolinkEscaper.Replace(EscapeHTML(s)) {
-		switch {
-		case c == '{':
-			// Some generators decode entities before they expand templates. An invisible word joiner breaks up {{, {% and {#.
-			b.WriteString("&#123;&#8288;")
-		case c < ' ' || strings.ContainsRune("}[]`\\*_~|$", c):
+	for _, c := range autolinkEscaper.Replace(markup.Escape(s)) {
+		if strings.ContainsRune("[]`\\*_~|$", c) {
 			b.WriteString("&#" + strconv.Itoa(int(c)) + ";")
-		default:
+		} else {
 			b.WriteRune(c)
 		}
 	}

@@ -131,9 +131,9 @@ func TestSVGIsWellFormed(t *testing.T) {
 	s := string(listSVG(&l, 100, 50, `a < b & "c"`))
 	elements(t, s)
 	for _, want := range []string{
-		`viewBox="0 0 100 50"`, `<title>a &lt; b &amp; &quot;c&quot;</title>`,
+		`viewBox="0 0 100 50"`, `<title>a &lt; b &amp; &#34;c&#34;</title>`,
 		`<line x1="1" y1="2" x2="3" y2="4" fill="#ff0000" stroke="#00ff00" stroke-opacity="0.5"`,
-		`d="M1 2Q3 4 5 6"`, `d="M1 2L3 4L5 6Z"`, `opacity="0.5"`, `text-anchor="end"`, `x=3 &lt;é&amp;&quot;&gt;`,
+		`d="M1 2Q3 4 5 6"`, `d="M1 2L3 4L5 6Z"`, `opacity="0.5"`, `text-anchor="end"`, `x=3 &lt;é&amp;&#34;&gt;`,
 		`clip-path="url(#`, `data-testid="node-1"`, `stroke-dasharray="2 3"`, `A3 3 0 0 1 1 5`,
 	} {
 		if !strings.Contains(s, want) {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math"
 	"strconv"
+
+	"parley/internal/markup"
 )
 
 // The font families of the page, for the font-family attribute; display.js has the same two.
@@ -45,26 +47,8 @@ func (p *SVGPrinter) number(v float64) *SVGPrinter {
 	return p
 }
 
-// escaped prints a text so that it cannot become markup.
-func (p *SVGPrinter) escaped(s string) *SVGPrinter {
-	for _, c := range s {
-		switch {
-		case c == '&':
-			p.Text("&amp;")
-		case c == '<':
-			p.Text("&lt;")
-		case c == '>':
-			p.Text("&gt;")
-		case c == '"':
-			p.Text("&quot;")
-		case c < ' ' || c == 0xfffe || c == 0xffff:
-			p.Text(" ") // not allowed in XML
-		default:
-			p.buf = append(p.buf, string(c)...)
-		}
-	}
-	return p
-}
+// escaped prints a text so that it cannot become markup or a template tag.
+func (p *SVGPrinter) escaped(s string) *SVGPrinter { return p.Text(markup.Escape(s)) }
 
 // Attribute prints an attribute with a number.
 func (p *SVGPrinter) Attribute(name string, v float64) *SVGPrinter {

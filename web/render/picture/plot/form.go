@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/sweep"
+	"parley/internal/markup"
 	"parley/web/texts"
 )
 
@@ -14,7 +15,7 @@ func Form(lang *texts.Language, s *sweep.Sweep) string {
 	var b strings.Builder
 	formatNumber := func(n sweep.Number) string { return consensus.FormatDecimal(n.Value, sweep.One) }
 	for _, input := range s.Inputs {
-		label, unit := escape(lang.Say(input.Label)), input.Max.Unit
+		label, unit := markup.Escape(lang.Say(input.Label)), input.Max.Unit
 		b.WriteString(`<div class="input"><label><span>` + label + `</span>`)
 		b.WriteString(`<input type="number" step="any" required autocomplete="off" name="` + input.Name +
 			`" value="` + formatNumber(input.Value) +
@@ -29,7 +30,7 @@ func Form(lang *texts.Language, s *sweep.Sweep) string {
 // AdviceHTML returns the paragraphs of Advice as HTML.
 func AdviceHTML(lang *texts.Language, r sweep.Results) (html string) {
 	for _, paragraph := range Advice(lang, r) {
-		html += "<p>" + escape(paragraph) + "</p>"
+		html += "<p>" + markup.Escape(paragraph) + "</p>"
 	}
 	return html
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"parley/consensus/lab/sweep"
+	"parley/internal/markup"
 	"parley/web/texts"
 )
 
@@ -114,7 +115,7 @@ func (p *picture) drawPaperMark(x, y float64, cell int, v sweep.PaperValue) {
 	tooltip := cellName(p.lang, p.Results, cell) + p.lang.Say("In the paper") + " – " + describeStatistic(p.lang,
 		v.Statistic, inUnits(v.Value), v.Measure.Unit)
 	const radius = 6
-	outline := `fill="none" stroke="currentColor" stroke-width="1.8" data-says="` + escape(tooltip) + `"`
+	outline := `fill="none" stroke="currentColor" stroke-width="1.8" data-says="` + markup.Escape(tooltip) + `"`
 	p.fillPolygon(outline, x-radius, y, x, y-radius, x+radius, y, x, y+radius)
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus/lab/sweep"
+	"parley/internal/markup"
 	"parley/web/texts"
 )
 
@@ -106,7 +107,7 @@ func (p *picture) captionText(k kind) string {
 func (p *picture) svgDocument(description string) string {
 	w, h := pixels(p.width), pixels(float64(int(p.y)))
 	return `<svg xmlns="http://www.w3.org/2000/svg" class="plot" width="` + w + `" height="` + h +
-		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + escape(description) +
+		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + markup.Escape(description) +
 		`" font-family="system-ui, 'Noto Sans CJK SC', sans-serif" font-size="` + pixels(fontSize) +
 		`" fill="currentColor" style="color-scheme:light dark"><rect width="100%" height="100%" fill="currentColor"` +
 		backgroundColor.attributes() + `/><g` + textColor.attributes() + ">" + p.Builder.String() + "</g></svg>\n"
@@ -185,7 +186,7 @@ func (p *picture) drawPanels(k kind) {
 
 // pointAttributes returns the attributes that give a shape its tooltip and link it to a run.
 func pointAttributes(tooltip string, run, measure int) string {
-	return ` data-says="` + escape(tooltip) + `" data-run="` + runID(run, measure) + `"`
+	return ` data-says="` + markup.Escape(tooltip) + `" data-run="` + runID(run, measure) + `"`
 }
 
 // cellName returns the values of a cell's settings in words, followed by a line end if there are any.
@@ -200,7 +201,7 @@ func cellName(lang *texts.Language, r sweep.Results, cell int) (name string) {
 
 // drawText draws a text with its baseline at y.
 func (p *picture) drawText(x, y float64, text, attributes string) {
-	p.WriteString(`<text x="` + pixels(x) + `" y="` + pixels(y) + `" ` + attributes + ">" + escape(text) + "</text>")
+	p.WriteString(`<text x="` + pixels(x) + `" y="` + pixels(y) + `" ` + attributes + ">" + markup.Escape(text) + "</text>")
 }
 
 // drawParagraph draws a text that is wrapped to a width, and returns its height.
@@ -250,9 +251,6 @@ func coordinates(points []float64) string {
 
 // pixels formats a length with at most one decimal.
 func pixels(v float64) string { return strings.TrimSuffix(strconv.FormatFloat(v, 'f', 1, 64), ".0") }
-
-// escape makes a text safe in HTML and SVG, also inside an attribute.
-var escape = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\n", "&#10;").Replace
 
 // firstWideRune is the first of the characters that are as wide as they are high, such as the Chinese ones.
 const firstWideRune = 0x2e80

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus/lab/sweep"
+	"parley/internal/markup"
 	"parley/web/texts"
 )
 
@@ -83,11 +84,11 @@ func Table(lang *texts.Language, r sweep.Results, measure int) [][]Field {
 func HTML(lang *texts.Language, r sweep.Results) string {
 	var b strings.Builder
 	for m, measure := range r.Measures {
-		b.WriteString("<table><caption>" + escape(lang.Say(measure.Label)) + "</caption>")
+		b.WriteString("<table><caption>" + markup.Escape(lang.Say(measure.Label)) + "</caption>")
 		for rowIndex, row := range Table(lang, r, m) {
 			b.WriteString("<tr>")
 			for column, f := range row {
-				switch text := escape(f.Text); {
+				switch text := markup.Escape(f.Text); {
 				case rowIndex == 0:
 					b.WriteString(`<th scope="col">` + text + "</th>")
 				case column < len(r.Axes) && r.Axes[column].Name != "":
