@@ -3,6 +3,9 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -88,4 +91,36 @@ func TestExtendedFigureFollowsItsPage(t *testing.T) {
 		const hidden = [...figure.shadowRoot.querySelectorAll("iframe, button")].every(e => getComputedStyle(e).display === "none");
 		return hidden && image.checkVisibility() && image.offsetHeight === figure.offsetHeight && getComputedStyle(image).colorScheme === "light";
 	})()`)
+}
+
+// TestExtendedFigureFitsItsWrapper puts an exported figure into wrappers that take their width from their contents.
+func TestExtendedFigureFitsItsWrapper(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	blog := newStaticHost(t)
+	figure, err := exec.CommandContext(t.Context(), binary(t),
+		"export", "-format", "html", "raft-leader-crash", "-dir", filepath.Join(blog.dir, "figures")).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	article := fmt.Appendf(nil, `<!doctype html><link rel="icon" href="data:,"><body style="margin:0">%[1]s
+		<figure style="margin:0;width:fit-content;max-width:100%%">%[1]s<figcaption>Failover</figcaption></figure>
+		<figure style="margin:0;display:table">%[1]s</figure>
+		<div style="display:flex;justify-content:center">%[1]s</div>
+		<div style="display:grid;place-items:center">%[1]s</div>`, figure)
+	if err := os.WriteFile(filepath.Join(blog.dir, "index.html"), article, 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	p := New(t, blog.Server)
+	p.Go("/")
+	for _, width := range []int{1280, 390} {
+		p.Size(width, 650)
+		p.Wait(`innerWidth === ` + fmt.Sprint(width))
+		p.Wait(`(() => {
+			const {clientWidth, scrollWidth} = document.documentElement, [plain, ...wrapped] = document.querySelectorAll("parley-play");
+			const fits = (figure) => figure.offsetWidth === Math.min(640, clientWidth) && figure.offsetHeight === plain.offsetHeight;
+			return scrollWidth === clientWidth && plain.offsetWidth === clientWidth && wrapped.every(fits);
+		})()`)
+	}
 }
