@@ -96,8 +96,9 @@ func Animate(s view.Scene, w, h float64, m Animation) ([]byte, error) {
 	return picture, nil
 }
 
-// reducedMotionStyle shows the still picture in place of the moving one to readers who prefer that.
-const reducedMotionStyle = "<style>.still{display:none}@media(prefers-reduced-motion:reduce){.live{display:none}.still{display:inline}}</style>\n"
+// motionStyle shows the moving picture in place of the still one, unless the reader prefers reduced motion. Programs that
+// cannot animate ignore the media query too, so they show the still picture instead of all frames at once.
+const motionStyle = "<style>.live{display:none}@media(prefers-reduced-motion:no-preference){.live{display:inline}.still{display:none}}</style>\n"
 
 // animation writes an animated SVG in one theme, light or dark.
 type animation struct {
@@ -190,9 +191,9 @@ func (a *animation) printTimeAttributes() {
 	a.text(`" data-lasts="`).preciseNumber(float64(a.options.Duration) / float64(consensus.Second)).text(`"`)
 }
 
-// printStillPicture prints the picture at the end of the time range, for readers who prefer reduced motion.
+// printStillPicture prints the picture at the end of the time range; see motionStyle.
 func (a *animation) printStillPicture() {
-	a.text(reducedMotionStyle + "<g class=\"still\">\n")
+	a.text(motionStyle + "<g class=\"still\">\n")
 	end := a.scene.Run.CursorAt(a.options.Until)
 	a.printShapes(a.shapesAt(end, func(d *Drawing) { a.cluster.Draw(d.List, a.w, a.h, d.Scene) }))
 	a.text("</g>\n")
