@@ -113,3 +113,28 @@ func TestExtendedFigureOutlivesItsLocalServer(t *testing.T) {
 			(document.getElementById("` + id + `").send({type: "play"}), false)`)
 	})
 }
+
+// TestExtendedChineseEditorExportsAChinesePoster runs the editor's command for a built-in run, whose script is English.
+func TestExtendedChineseEditorExportsAChinesePoster(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	author := New(t, Serve(t))
+	author.preferLanguage("zh-CN,zh")
+	author.Go("/#s=raft-leader-crash&t=1.65s")
+	author.Wait(ready)
+	author.share()
+	author.Click("#draft")
+	author.WaitFor("#draft-preview iframe.ready")
+
+	words := strings.Fields(strings.ReplaceAll(author.value("#draft-command"), `"`, ""))
+	export := exec.CommandContext(t.Context(), binary(t), words[1:]...)
+	export.Dir = t.TempDir()
+	snippet, err := export.Output()
+	if err != nil || !strings.Contains(string(snippet), `alt="领导者`) {
+		t.Fatalf("%s prints %s: %v", words, snippet, err)
+	}
+	poster, err := os.ReadFile(filepath.Join(export.Dir, "figures", "raft-leader-crash.svg"))
+	if err != nil || !strings.Contains(string(poster), "<title>领导者") || strings.Contains(string(poster), ">follower") {
+		t.Errorf("the poster is not Chinese (%v):\n%s", err, poster)
+	}
+}

@@ -33,7 +33,7 @@ func main() {
 		webworker.NewQueue().Serve(tester.New(webworker.Post).Receive)
 		return
 	}
-	texts.SetPage("", js.Global().Get("parleyTexts").String())
+	texts.SetPage(js.Global().Get("parleyLanguage").String(), js.Global().Get("parleyTexts").String())
 	select {} // everything else happens in callbacks
 }
 

@@ -1,5 +1,5 @@
 // A Web Worker that makes files of a run (wasm/tools/export.go). outside.js starts it when it is first needed. Its first
-// message is {program, texts}, and the others are
+// message is {program, language, texts}, and the others are
 //
 //   {id, make: frames, order}   the answer is {id, file: Uint8Array}
 //   {id, draft: arguments}      for parleyDraft; the answer is {id, form, …}
@@ -35,6 +35,7 @@ function answer({make, order, draft, edit}) {
 
 self.onmessage = async ({data}) => {
     if (!ready) {
+        globalThis.parleyLanguage = data.language;
         globalThis.parleyTexts = data.texts;
         ready = startInstance(data.program, "export");
         return;

@@ -21,7 +21,7 @@ async function load() {
         throw new Error(response.url);
     }
     const texts = await response.text();
-    return {program: await loadTools(texts), texts};
+    return {program: await loadTools(texts), language: document.documentElement.lang, texts};
 }
 
 // ask gives a request to the next free worker and returns its answer. wasm/tools/lab.go describes the requests.
