@@ -48,6 +48,33 @@ func TestExtendedKeysBetweenFrames(t *testing.T) {
 	p.WaitFor(ByTest("node-2") + `[data-role="down"]`)
 }
 
+func TestExtendedEscapeWhileComposing(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := sendable(t)
+	p.Click("#draft")
+	p.WaitFor("#draft-preview iframe.ready")
+	p.Click(`[data-page="script"]`)
+	const isOpen = `!!document.querySelector("#script-text")?.checkVisibility()`
+	p.Wait(isOpen)
+
+	escape := func(properties string) {
+		p.betweenFrames(func() {
+			Eval[bool](p, `document.querySelector("#script-text").dispatchEvent(
+				new KeyboardEvent("keydown", {key: "Escape", bubbles: true, `+properties+`}))`)
+		})
+	}
+	for _, composing := range []string{"isComposing: true", "keyCode: 229"} {
+		escape(composing)
+		if !Eval[bool](p, isOpen) {
+			t.Fatalf("Escape with %s closed the script editor", composing)
+		}
+	}
+
+	escape("keyCode: 27")
+	p.Wait("!" + isOpen)
+}
+
 // betweenFrames holds back animation frames while input runs. Input must not wait for the page to change.
 func (p *Page) betweenFrames(input func()) {
 	p.t.Helper()

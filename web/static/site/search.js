@@ -80,7 +80,8 @@ export function connectSearch(header) {
     field.addEventListener("input", showResults);
     dialog.addEventListener("keydown", (event) => {
         event.stopPropagation(); // the playground has its own uses for keys
-        if (event.isComposing || event.target !== field) {
+        const inputMethodKeyCode = 229; // in Safari, isComposing is already false for the last key
+        if (event.isComposing || event.keyCode === inputMethodKeyCode || event.target !== field) {
             return; // an input method, such as one for Chinese, needs the arrows and Enter
         }
         const action = {
