@@ -60,9 +60,30 @@ const blanks = " \t"
 
 func trimBlanks(s string) string { return strings.Trim(s, blanks) }
 
-// trimLine returns a line without its line break and the blanks around it.
+// trimLine returns a line without its line break and the blanks around it, and with plain spaces between its words.
 func trimLine(s string) string {
+	s = replaceNoBreakSpaces(s)
 	return trimBlanks(strings.TrimSuffix(strings.TrimSuffix(s, "\n"), "\r"))
+}
+
+// noBreakSpace often stands for a space in text that was copied from a web page or a slide.
+const noBreakSpace = "\u00a0"
+
+// replaceNoBreakSpaces turns a line's no-break spaces into plain ones, unless they are all inside its title, names,
+// caption or commands. There they are data: recordings and stored rooms hold them unquoted, and must replay exactly.
+func replaceNoBreakSpaces(line string) string {
+	before, _, found := strings.Cut(line, noBreakSpace)
+	if !found {
+		return line
+	}
+
+	isInSetting := strings.HasPrefix(before, "title ") || strings.HasPrefix(before, "names ")
+	isInCaption := strings.Contains(before, " mark ")
+	isInCommand := strings.Contains(before, ": ")
+	if isInSetting || isInCaption || isInCommand {
+		return line
+	}
+	return strings.ReplaceAll(line, noBreakSpace, " ")
 }
 
 // cutAndTrim is like strings.Cut, but removes the blanks around both parts.

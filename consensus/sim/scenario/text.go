@@ -159,6 +159,9 @@ func (p *parser) parseLines(text string) error {
 			if e, ok := err.(*Error); ok { // the error already names its line
 				return e
 			}
+			if strings.Contains(line, noBreakSpace) { // the line may look valid
+				err = phrase.Errorf("{1} (this line contains a no-break space; try a plain one)", err)
+			}
 			return &Error{Line: p.lineNumber, Text: clip(line), Why: phrase.Of(err)}
 		}
 	}
@@ -188,6 +191,19 @@ func LooksLikeScript(text string) bool {
 
 // TrimByteOrderMark removes the mark that some editors put at the beginning of a file.
 func TrimByteOrderMark(text string) string { return strings.TrimPrefix(text, "\ufeff") }
+
+// CheckEncoding returns an error with advice if a file's text has the byte order mark of UTF-16, as the output of Windows
+// PowerShell does. A browser that has read the file as UTF-8 may have replaced both bytes of the mark.
+func CheckEncoding(text string) error {
+	for _, mark := range []string{"\xff\xfe", "\xfe\xff", "\ufffd\ufffd"} {
+		// Binary files can begin with invalid bytes too. A script begins with an ASCII character, which has a zero byte.
+		rest, hasMark := strings.CutPrefix(text, mark)
+		if hasMark && len(rest) >= 2 && (rest[0] == 0 || rest[1] == 0) {
+			return phrase.Errorf("the file is encoded as UTF-16; save it as UTF-8")
+		}
+	}
+	return nil
+}
 
 // parser reads a script line by line.
 type parser struct {

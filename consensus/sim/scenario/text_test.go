@@ -565,3 +565,33 @@ func TestOnlyParsePointsToParseFor(t *testing.T) {
 		t.Errorf("ParseCanonical: %v", err)
 	}
 }
+
+func TestNoBreakSpacesSeparateWords(t *testing.T) {
+	const plain = "  # pasted\n \nengine multipaxos\ntitle Two words\nnodes 3 \nclients 2\nnames Ann Bo\noption window 2\n" +
+		"log n1: 1.n1 set x 1\nat 1s request c1 via n2: set x 2\nat 2s mark The end\n"
+	want, err := scenario.ParseFor(plain, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	pasted := strings.ReplaceAll(plain, " ", "\u00a0")
+	got, err := scenario.ParseFor(pasted, catalog.Known())
+	if err != nil || !reflect.DeepEqual(got, want) || !scenario.LooksLikeScript(pasted) {
+		t.Errorf("got %q, %v; want %q", got.String(), err, want.String())
+	}
+}
+
+func TestNoBreakSpacesInTextAreKept(t *testing.T) {
+	for _, line := range []string{"title 5~ms~", "names Jo~Ann", "at 1s mark ~5~ms", "at 1s request c1: set x a~b"} {
+		line = strings.ReplaceAll(line, "~", "\u00a0")
+		s, err := scenario.ParseCanonical("clients 1\n" + line)
+		if err != nil || !strings.Contains(s.String(), line) {
+			t.Errorf("%q became %q, %v", line, s.String(), err)
+		}
+	}
+
+	err := scenario.CheckHandwritten("clients 1\nat 1s request c1: set x\u00a01", catalog.Known())
+	if err == nil || !strings.Contains(err.Error(), "no-break space") {
+		t.Errorf("the error does not name the invisible cause: %v", err)
+	}
+}
