@@ -47,77 +47,83 @@ func partFlag(f *pflag.FlagSet, part *mitlab.Part) {
 	})
 }
 
+// wasmFile is the WebAssembly of a user's engine. It is zero for a built-in algorithm.
+type wasmFile struct {
+	path    string // empty for a 6.5840 Raft, whose build leaves no file
+	content []byte
+}
+
 // readEngine returns the WebAssembly of a user's engine: a file, or the build of a skeleton or a 6.5840 Raft.
-func readEngine(name string, part mitlab.Part) ([]byte, error) {
+func readEngine(name string, part mitlab.Part) (wasmFile, error) {
 	if templates.Language(name) != "" {
 		if part != 0 {
-			return nil, errPartWithoutDirectory
+			return wasmFile{}, errPartWithoutDirectory
 		}
 		built, err := templates.Build(name)
 		if err != nil {
-			return nil, wrongInput(err)
+			return wasmFile{}, wrongInput(err)
 		}
 		name = built
 	}
 
 	f, err := os.Open(name)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))
+		return wasmFile{}, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))
 	}
 	defer f.Close()
 
 	if info, err := f.Stat(); err == nil && info.IsDir() {
 		content, err := mitlab.Build(name, cmp.Or(part, mitlab.Snapshots))
 		if err != nil {
-			return nil, wrongInput(err)
+			return wasmFile{}, wrongInput(err)
 		}
-		return content, nil
+		return wasmFile{content: content}, nil
 	}
 
 	if part != 0 {
-		return nil, errPartWithoutDirectory
+		return wasmFile{}, errPartWithoutDirectory
 	}
 
 	// The extra byte lets the plugin package tell that the file is too large.
 	content, err := io.ReadAll(io.LimitReader(f, plugin.FileMax+1))
 	if err != nil {
-		return nil, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))
+		return wasmFile{}, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))
 	}
-	return content, nil
+	return wasmFile{path: name, content: content}, nil
 }
 
 var errPartWithoutDirectory = errors.New("-part needs the directory of a 6.5840 Raft")
 
 // loadEngine compiles a user's engine, and adds it to the catalog. It also returns its WebAssembly.
-func loadEngine(name string, part mitlab.Part) (*plugin.Module, []byte, error) {
-	content, err := readEngine(name, part)
+func loadEngine(name string, part mitlab.Part) (*plugin.Module, wasmFile, error) {
+	file, err := readEngine(name, part)
 	if err != nil {
-		return nil, nil, err
+		return nil, wasmFile{}, err
 	}
-	m, err := catalog.LoadModule(wasmhost.Runtime{}, content)
+	m, err := catalog.LoadModule(wasmhost.Runtime{}, file.content)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", name, err)
+		return nil, wasmFile{}, fmt.Errorf("%s: %w", name, err)
 	}
-	return m, content, nil
+	return m, file, nil
 }
 
 // chooseEngine sets the engine of a setup. name is the value of -engine: an algorithm, a file, a directory, or "" for no
 // change. For a user's engine, it returns the WebAssembly.
-func chooseEngine(s *scenario.Setup, name string, part mitlab.Part) ([]byte, error) {
+func chooseEngine(s *scenario.Setup, name string, part mitlab.Part) (wasmFile, error) {
 	switch {
 	case isEngineFile(name):
-		m, content, err := loadEngine(name, part)
+		m, file, err := loadEngine(name, part)
 		if err != nil {
-			return nil, err
+			return wasmFile{}, err
 		}
 		s.Engine, s.File = scenario.PluginEngine, m.Digest
-		return content, nil
+		return file, nil
 	case part != 0:
-		return nil, errPartWithoutDirectory
+		return wasmFile{}, errPartWithoutDirectory
 	case name != "" && name != s.Engine:
 		s.Engine, s.File = name, 0
 	}
-	return nil, nil
+	return wasmFile{}, nil
 }
 
 // withEngineFlag adds the flag -engine to a command that runs a link or a script. Links and scripts name a user's engine

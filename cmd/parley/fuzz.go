@@ -57,7 +57,7 @@ type clusterOptions struct {
 	open                                                  bool
 	viewer                                                viewer
 
-	engineFile []byte // the WebAssembly of a user's engine; set by setup
+	engineFile wasmFile
 }
 
 // addFlags adds -machine and the flags of addEngineFlags.
@@ -154,7 +154,7 @@ func (o *clusterOptions) urlOf(script scenario.Script) (string, error) {
 // openRun shows the run at a link until ctx ends, if there is a link and -open asks for it.
 func (o *clusterOptions) openRun(ctx context.Context, c *invocation, link string) error {
 	if o.open && link != "" && ctx.Err() == nil {
-		return o.viewer.showRun(ctx, c, strings.TrimPrefix(link, o.siteURL+"/"), o.engineFile)
+		return o.viewer.showRun(ctx, c, strings.TrimPrefix(link, o.siteURL+"/"), o.engineFile.content)
 	}
 	return nil
 }

@@ -68,7 +68,8 @@ type judgement struct {
 	Interrupted bool   `json:",omitempty"`
 	Hint        string `json:",omitempty"` // suggests -part for an unfinished lab
 
-	isUnknown bool // see report.Report.HasUnknown
+	isUnknown  bool   // see report.Report.HasUnknown
+	linkAdvice string // see judgeOptions.linkAdvice
 }
 
 // judgedTest is the result of one test.
@@ -255,7 +256,7 @@ func (o *judgeOptions) completeReport(ctx context.Context, r *report.Report, j *
 
 // judgementOf returns a report in English, with a link for each bug.
 func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
-	result := judgement{Bugs: []judgedBug{}, Interrupted: !r.Done(), isUnknown: r.HasUnknown()}
+	result := judgement{Bugs: []judgedBug{}, Interrupted: !r.Done(), isUnknown: r.HasUnknown(), linkAdvice: o.linkAdvice()}
 	for _, t := range r.Tests {
 		verdict, why := t.Verdict()
 		runs, reached, _ := t.Tally()
@@ -284,6 +285,18 @@ func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 		result.Bugs = append(result.Bugs, bug)
 	}
 	return result, nil
+}
+
+// linkAdvice says how to watch the runs behind the links, which name a user's engine only by its digest.
+func (o *judgeOptions) linkAdvice() string {
+	const serve = `start "parley serve" and open their links.`
+	switch {
+	case !isEngineFile(o.engine):
+		return serve
+	case o.engineFile.path != "":
+		return serve + "\nWhen the page asks for the .wasm file, choose " + o.engineFile.path
+	}
+	return fmt.Sprintf(`use: parley run -open -engine "%s" -part %c "LINK"`, o.engine, cmp.Or(o.part, mitlab.Snapshots))
 }
 
 // describeBug returns a bug in English, with the link of its run.
@@ -341,7 +354,7 @@ func (j *judgement) text() string {
 	if len(j.Bugs) == 0 {
 		return b.String() + "\nNo bugs found. That is not a proof: a larger -effort tries more runs."
 	}
-	return b.String() + "\nTo watch the shortest run, add -open. For the others, start \"parley serve\" and open their links."
+	return b.String() + "\nTo watch the shortest run, add -open. For the others, " + j.linkAdvice
 }
 
 // printTest prints the result of a test. Bugs have no numbers yet, because shrinking can still merge them.

@@ -110,3 +110,22 @@ func TestExtendedJudgeShowsOnlyTheStudentsFrames(t *testing.T) {
 	parley("", "judge", "-part", "B", l.write(t)).mustMatch(t, statusViolated,
 		`index out of range.*\s+\S+AppendEntries\s+\S+`+l.place("raft/raft.go", "if r.log[a.Index]")+`\n\nA message`)
 }
+
+func TestJudgeSaysWhatItsLinksNeed(t *testing.T) {
+	const path = "../../examples/raft-rust/raft.wasm"
+	file, err := readEngine(path, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var skeleton, lab judgeOptions
+	skeleton.engine, skeleton.engineFile = "./my-raft", file
+	lab.engine, lab.part = "src/raft", 'B'
+
+	for want, o := range map[string]*judgeOptions{"choose " + path: &skeleton, `-engine "src/raft" -part B`: &lab} {
+		result, err := o.judgementOf(report.New(1))
+		result.Bugs, result.Interrupted = []judgedBug{{}}, false
+		if got := result.text(); err != nil || !strings.Contains(got, want) {
+			t.Errorf("got %q, %v; want %q in it", got, err, want)
+		}
+	}
+}

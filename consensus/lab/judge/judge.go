@@ -58,6 +58,7 @@ type Judge struct {
 	// What the engine has shown in a run without disturbances.
 	electionTime       consensus.Duration // about how long an election takes
 	respondsToRequests bool
+	failsEarly         bool // a bug ended the run before any response, so the engine may be able to respond
 	reportsRole        bool // with a consensus.Note
 	reportsLog         bool // with a consensus.Note
 	setsFlagYes        bool // on its positive replies
@@ -106,6 +107,7 @@ func (j *Judge) measureEngine() error {
 	}
 	electionTime := d.measureElectionTime()
 	j.respondsToRequests = d.writeUntil(10*electionTime, func() bool { return d.responseCount > 0 })
+	j.failsEarly = !j.respondsToRequests && d.bug != nil
 	d.wait(2 * electionTime)
 	expiries := j.detectFeatures(d.events)
 	const expiriesPerElectionMax = 8 // An election timer expires far less often.

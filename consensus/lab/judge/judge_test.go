@@ -212,6 +212,16 @@ func TestUnimplemented(t *testing.T) {
 	}
 }
 
+func TestAnEarlyBugIsNotTakenForMissingCode(t *testing.T) {
+	for traits, want := range map[string]string{"skeleton": "does not respond", "garbles-entries": "already fails"} {
+		j := must(New(studentWith(t, traits)))
+		list := must(j.Do(suite.Examine{Task: suite.ListTests})).Tests
+		if got := list[len(list)-1].SkipReason; !strings.Contains(got, want) {
+			t.Errorf("%s: the last test is skipped because %q, want %q", traits, got, want)
+		}
+	}
+}
+
 // told returns a bug as text.
 func told(f suite.Bug) string {
 	text := phrase.English(f.Title) + "\n"

@@ -186,6 +186,9 @@ func (s *student) follow(leader uint32, m body) bool {
 	if !s.is("panics-beyond-log") && m.Index > s.last() || s.Log[m.Index].Term != m.Term && !s.is("skips-term-check") {
 		return false
 	}
+	if s.is("garbles-entries") && len(m.Entries) > 0 {
+		m.Entries[0].Number++
+	}
 	if s.is("always-truncates") {
 		s.Log = s.Log[:m.Index+1]
 	}
