@@ -40,3 +40,20 @@ func Escape(text string) string {
 func mayOpenTag(rest string) bool {
 	return rest == "" || strings.ContainsAny(rest[:1], "{%#")
 }
+
+// EscapePasted is like Escape, for text that an author pastes into the source of an article. There it also passes through
+// Markdown, which MkDocs applies even inside an attribute.
+func EscapePasted(s string) string {
+	var b strings.Builder
+	for _, c := range autolinkEscaper.Replace(Escape(s)) {
+		if strings.ContainsRune("[]`\\*_~|$", c) {
+			b.WriteString("&#" + strconv.Itoa(int(c)) + ";")
+		} else {
+			b.WriteRune(c)
+		}
+	}
+	return b.String()
+}
+
+// autolinkEscaper keeps Markdown from turning an address in a text into a link.
+var autolinkEscaper = strings.NewReplacer("://", "&#58;//", "www.", "www&#46;", "@", "&#64;")

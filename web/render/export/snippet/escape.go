@@ -1,35 +1,15 @@
 package snippet
 
 import (
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"parley/internal/markup"
 )
 
 // EscapeHTML makes text safe in HTML that goes straight to a browser, also between the double quotes of an attribute.
 func EscapeHTML(s string) string { return htmlEscaper.Replace(s) }
 
 var htmlEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&#34;")
-
-// EscapeText is like markup.Escape, for text that an author pastes into the source of an article. There it also passes through
-// Markdown, which MkDocs applies even inside an attribute.
-func EscapeText(s string) string {
-	var b strings.Builder
-	for _, c := range autolinkEscaper.Replace(markup.Escape(s)) {
-		if strings.ContainsRune("[]`\\*_~|$", c) {
-			b.WriteString("&#" + strconv.Itoa(int(c)) + ";")
-		} else {
-			b.WriteRune(c)
-		}
-	}
-	return b.String()
-}
-
-// autolinkEscaper keeps Markdown from turning an address in a text into a link.
-var autolinkEscaper = strings.NewReplacer("://", "&#58;//", "www.", "www&#46;", "@", "&#64;")
 
 // EscapeParameter percent-encodes a value for the query or the path of a URL. Between double quotes, no shell expands the result.
 func EscapeParameter(s string) string { return percentEncode(s, "-_.,/") }
