@@ -266,3 +266,12 @@ func TestATabThatDidNotReturnCanBeOpenedAgain(t *testing.T) {
 	pagetest.Expect(t, "without its connection", first.Screen().Bar.StatusText, "No node has its own tab.")
 	pagetest.Expect(t, "the node for the next tab", room.NodeForNewTab(consensus.None), 3)
 }
+
+func TestCompareWaitsForTheNodesToComeBack(t *testing.T) {
+	_, first, _ := inTabs(t)
+	first.Acted(first.ToggleCompare)
+	bringBack := first.Player.List[len(first.Player.List)-1].OnClick
+	first.Actions.CrashOrRestart(2) // the room has yet to answer, so leaving it waits
+	first.Acted(bringBack)
+	pagetest.Expect(t, "the runs are compared", first.Player.IsComparing(), true)
+}

@@ -133,7 +133,7 @@ func (p *Practice) enter() {
 	w := p.ws
 	w.Store.SaveRun()
 	w.LeaveRun()
-	w.ForgetOrigin()
+	w.Share.ForgetOrigin()
 	w.EnterMode(p, p)
 	w.History.Clear()
 	p.playgroundFolds, w.Fold = w.Fold, lessonFolds

@@ -87,7 +87,7 @@ func TestTheWalkthroughOfASearchIsShared(t *testing.T) {
 
 func TestAStepOfASoundRunIsIgnored(t *testing.T) {
 	p := pagetest.LoadAt(t, "s=raft-leader-crash&step=2", pagetest.Storage{})
-	p.Until("the verdict on the run", func() bool { return p.Opening.Found == nil })
+	p.Until("the verdict on the run", func() bool { return p.Found() == nil })
 	pagetest.Expect(t, "the notice", p.Notices(), "")
 	pagetest.Expect(t, "the captions play", p.Course.Lesson() != nil, true)
 }

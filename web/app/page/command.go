@@ -61,13 +61,20 @@ func (p *Page) RunCommand(name string) bool {
 	}
 
 	p.Popover.Close()
-	p.Opening.Command = nil
+	p.waitingCommand = ""
 	if ok && p.Player.Phase() == player.Running {
 		command(p)
 	} else if ok {
-		p.Opening.Command = func() { p.RunCommand(name) }
+		p.waitingCommand = name
 	}
 	return ok
+}
+
+// runWaitingCommand runs the command that has waited for a run. Any run will do, so replacing one does not cancel it.
+func (p *Page) runWaitingCommand(e workspace.Event) {
+	if _, isShown := e.(workspace.RunShown); isShown && p.waitingCommand != "" {
+		p.RunCommand(p.waitingCommand)
+	}
 }
 
 func (p *Page) askForNewNode() {

@@ -66,8 +66,7 @@ func (e *LogEditor) Show() {
 		return
 	}
 	e.ws.LeaveRun()
-	e.ws.ReplaceRuns([]string{playback.FirstRun().String()}, nil)
-	e.ws.Opening.Then = e.Toggle
+	e.ws.ReplaceRunsThen([]string{playback.FirstRun().String()}, nil, e.Toggle)
 }
 
 // Toggle opens or closes the dialog. It opens with what was last typed, or else with the logs on the screen.

@@ -28,14 +28,27 @@ type EngineFiles interface {
 // EngineDialog is the dialog in which the visitor supplies the file of a plugin.
 type EngineDialog struct {
 	Open        bool
-	LoadingName string // the name of the file that is being compiled; "" for none
-	Problem     string // why the last file was refused
+	LoadingName string      // the name of the file that is being compiled; "" for none
+	Problem     string      // why the last file was refused
+	Needed      *NeededFile // the file that the dialog asks for, until it closes; nil if any will do
 
 	Platform EngineFiles // nil in figures
 
 	ws            *workspace.Workspace
 	tests         *Tests
 	loadingDigest uint64 // of the file that is being compiled; 0: none
+
+	searchedDigests [2]uint64 // by side: the file that was looked up in the browser for the run that it has asked for; 0: none
+}
+
+// NeededFile describes an engine file that the browser does not have, and the run that waits for it.
+type NeededFile struct {
+	Digest      uint64
+	OtherDigest uint64 // the file that the visitor has given instead; 0: none
+
+	Script  string
+	RunEnd  consensus.Time // 0: not known
+	OpenRun func()
 }
 
 // Toggle opens the dialog, or closes it. Closing it abandons a run that waits for its file.
@@ -50,7 +63,7 @@ func (d *EngineDialog) Toggle() {
 
 // close closes the dialog, and forgets what it showed.
 func (d *EngineDialog) close() {
-	d.Open, d.Problem, d.ws.Opening.NeededFile = false, "", nil
+	d.Open, d.Problem, d.Needed = false, "", nil
 	d.LoadingName, d.loadingDigest = "", 0
 }
 
@@ -73,11 +86,7 @@ func (d *EngineDialog) RunsExampleEngine() bool {
 // OpenFile loads the file of a plugin. If a run waits for the file, that run is opened. If a plugin is already
 // running, the file counts as a new build and replays the same script.
 func (d *EngineDialog) OpenFile(name string, file []byte) {
-	w := d.ws
-	switch {
-	case w.Player.Phase() != player.Running && w.Traits().CanSimulate:
-		w.Opening.Choice = func() { d.OpenFile(name, file) }
-	case w.CheckCanReplace():
+	if d.ws.CheckCanReplace() && !d.ws.DeferChoice(func() { d.OpenFile(name, file) }) {
 		d.loadFile(name, file)
 	}
 }
@@ -86,7 +95,7 @@ func (d *EngineDialog) OpenFile(name string, file []byte) {
 func (d *EngineDialog) runLoadedFile(digest uint64) {
 	w := d.ws
 	w.Publish(workspace.PluginLoaded{})
-	switch needed := d.ws.Opening.NeededFile; {
+	switch needed := d.Needed; {
 	case needed != nil && needed.Digest == digest:
 		needed.OpenRun()
 	case needed != nil:
@@ -114,7 +123,7 @@ func (d *EngineDialog) loadFile(name string, file []byte) {
 		d.Platform.StoreEngine(digest)
 		w.Player.AddFile(digest, name)
 		if d.loadingDigest == digest { // otherwise the visitor has closed the dialog, or given another file
-			d.Open = d.ws.Opening.NeededFile != nil
+			d.Open = d.Needed != nil
 			d.LoadingName, d.loadingDigest = "", 0
 			d.runLoadedFile(digest)
 		}
@@ -141,7 +150,7 @@ func (d *EngineDialog) showEngineTab() {
 
 // RunOtherFile runs the waiting script with the file that the visitor has supplied in place of the needed one.
 func (d *EngineDialog) RunOtherFile() {
-	if needed := d.ws.Opening.NeededFile; needed != nil && needed.OtherDigest != 0 && d.ws.Player.Phase() == player.Running {
+	if needed := d.Needed; needed != nil && needed.OtherDigest != 0 && d.ws.Player.Phase() == player.Running {
 		d.ws.Replay.StartWithFile([]string{needed.Script}, 0, needed.OtherDigest, needed.RunEnd)
 	}
 }
@@ -151,7 +160,7 @@ func (d *EngineDialog) RunOtherFile() {
 func (d *EngineDialog) findFile(s *player.Side, refused frame.Refused, request player.Request) {
 	w := d.ws
 	digest := scenario.FileDigestOf(refused.Script)
-	searchedDigest := &w.Opening.SearchedDigests[s.Number]
+	searchedDigest := &d.searchedDigests[s.Number]
 	if *searchedDigest == digest {
 		d.askForFile(refused, request)
 		return
@@ -171,17 +180,20 @@ func (d *EngineDialog) findFile(s *player.Side, refused frame.Refused, request p
 	})
 }
 
+// forgetSearch is called when a side asks for another run, whose file may have been stored since.
+func (d *EngineDialog) forgetSearch(s *player.Side) { d.searchedDigests[s.Number] = 0 }
+
 // askForFile cancels the request that opens a run, and asks the visitor for its file.
 func (d *EngineDialog) askForFile(refused frame.Refused, request player.Request) {
 	openRun := d.ws.ReopenFunc(refused.Script) // before Dispatch, which forgets the pending link and the goal
-	needed := d.ws.Opening.NeededFile
+	needed := d.Needed
 	request.Dispatch(refused)  // the page gives up this run, and returns to the one that it has stored
 	d.ws.Player.ClearNotices() // the dialog replaces them
 	if needed == nil {         // otherwise that stored run lacks a file too, and the dialog keeps asking for the first one
 		digest := scenario.FileDigestOf(refused.Script)
-		needed = &workspace.NeededFile{Digest: digest, Script: refused.Script, RunEnd: refused.Until, OpenRun: openRun}
+		needed = &NeededFile{Digest: digest, Script: refused.Script, RunEnd: refused.Until, OpenRun: openRun}
 	}
 	d.Open = true
-	d.ws.Opening.NeededFile = needed
+	d.Needed = needed
 	d.ws.Player.Pause()
 }

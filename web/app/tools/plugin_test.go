@@ -241,3 +241,12 @@ func TestAFileOfAnEngineAtAnAwkwardMoment(t *testing.T) {
 	pagetest.Expect(t, "the algorithm after a lesson", p.Title(), "in-lesson.wasm")
 	pagetest.Expect(t, "the lesson goes on", p.Course.Lesson(), nil)
 }
+
+func TestAPluginThatWaitsForALessonsRunStarts(t *testing.T) {
+	p, _ := firstVisit(t)
+	p.Acted(func() { p.Course.EnterLesson("learn/quorums/1") })
+	p.LoseWorker(0, "stopped")
+	p.Drop("waiting.wasm", pagetest.Build('a'))
+	p.Acted(p.StartAgain)
+	pagetest.Expect(t, "the algorithm", p.Title(), "waiting.wasm")
+}

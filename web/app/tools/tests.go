@@ -159,15 +159,11 @@ func (t *Tests) script(kind frame.JobKind) string {
 
 // OpenRun closes the dialog, and opens a run that a job has found.
 func (t *Tests) OpenRun(f frame.Found) {
-	t.close()
-	t.openFoundRun(f)
+	t.openFoundRun(f, &workspace.FoundRun{Found: f, Side: t.ws.Side().Number})
 }
 
 // OpenUnknownRun is OpenRun for a run without a verdict, which has no failure to explain.
-func (t *Tests) OpenUnknownRun(f frame.Found) {
-	t.OpenRun(f)
-	t.ws.Opening.Found = nil
-}
+func (t *Tests) OpenUnknownRun(f frame.Found) { t.openFoundRun(f, nil) }
 
 // ShowWhatBreaks shows why a rule is needed. The library has a run for each rule that protects an invariant.
 // For a rule that liveness needs, random faults find one.
@@ -205,8 +201,9 @@ func (t *Tests) KnownScenario() string {
 // spanAfterViolation is how far a found run is computed beyond the violation of an invariant.
 const spanAfterViolation = consensus.Second
 
-// openFoundRun opens a run that a search has found.
-func (t *Tests) openFoundRun(f frame.Found) {
+// openFoundRun closes the dialog, and opens a run that a search has found. toExplain is nil if it gets no walkthrough.
+func (t *Tests) openFoundRun(f frame.Found, toExplain *workspace.FoundRun) {
+	t.close()
 	if f.Script == "" || t.ws.Player.Phase() != player.Running || !t.ws.CheckCanReplace() {
 		return
 	}
@@ -214,6 +211,5 @@ func (t *Tests) openFoundRun(f frame.Found) {
 	side := t.ws.Side().Number
 	scripts := t.ws.Scripts()
 	scripts[side] = f.Script
-	t.ws.ReplaceRuns(scripts, &player.Goal{ComputeUntil: f.End + spanAfterViolation})
-	t.ws.Opening.Found = &workspace.FoundRun{Found: f, Side: side}
+	t.ws.OpenFound(scripts, &player.Goal{ComputeUntil: f.End + spanAfterViolation}, toExplain)
 }

@@ -12,6 +12,7 @@ func New(w *workspace.Workspace, ports []player.Port) (*Tests, *EngineDialog, *S
 	t.Jobs = jobs.NewPool(ports, t.handleProgress)
 	d := &EngineDialog{ws: w, tests: t}
 	editor, logs := &ScriptEditor{ws: w}, &LogEditor{ws: w}
+	w.AwaitsPlugin = func() bool { return d.Needed != nil }
 	w.Subscribe(func(e workspace.Event) {
 		switch e := e.(type) {
 		case workspace.RunLeft, workspace.RunReplaced, workspace.DialogsClosed:
@@ -19,6 +20,8 @@ func New(w *workspace.Workspace, ports []player.Port) (*Tests, *EngineDialog, *S
 			t.close()
 			logs.Open = false
 			editor.Open = editor.Open && e == workspace.RunReplaced{} // it follows Undo and new runs
+		case workspace.RunRequested:
+			d.forgetSearch(e.Side)
 		case workspace.PluginMissing:
 			editor.Open = false
 			d.findFile(e.Side, e.Refused, e.Request)

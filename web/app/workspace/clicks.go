@@ -9,11 +9,16 @@ import (
 // A click takes effect once the run has settled: the previous click has its answer, and the run is neither being replayed
 // nor moving between this tab and a room. So each click sees the result of the one before, and is undone by itself.
 
-// clickQueue holds what the visitor has done while the run was not settled.
+// clickQueue holds what the visitor has done while the run was not settled. Only this file changes it.
 type clickQueue struct {
 	waiting    []click // the oldest first
 	isHandling bool    // a handler is running, so whatever it does belongs to its click
+	choice     func()  // the latest choice of another run, made while one was being opened; see DeferChoice
+	isHandover bool    // the open run is moving into a room, or back; see HandOver
 }
+
+// clear drops all that waits, because it was meant for a run that the visitor has left.
+func (q *clickQueue) clear() { *q = clickQueue{isHandling: q.isHandling} }
 
 // click is something that the visitor has asked for.
 type click struct {
@@ -30,7 +35,7 @@ func (w *Workspace) IsSettled() bool {
 	if shared, ok := w.Mode.(SharedMode); ok && shared.IsRevising() {
 		return false
 	}
-	return w.Player.Phase() == player.Running && !w.Opening.IsHandover && !w.Player.IsActing()
+	return w.Player.Phase() == player.Running && !w.clicks.isHandover && !w.Player.IsActing()
 }
 
 // InTurn calls the handler of an action when its turn comes, which may be at once. The handler must read the run itself,
@@ -108,7 +113,7 @@ func (w *Workspace) applyWaitingClicks() {
 // keepsClicks reports whether clicks wait for the run to settle. In a class they go to the relay at once, and in a lesson
 // they belong to the step that was shown.
 func (w *Workspace) keepsClicks() bool {
-	if w.Opening.IsHandover {
+	if w.clicks.isHandover {
 		return true
 	}
 	t := w.Traits()
@@ -123,8 +128,29 @@ func (w *Workspace) ApplyAct(a Act) { w.InTurn(func() { w.Mode.ApplyAct(a) }) }
 // history and the waiting requests and clicks stay. The handover ends when the visitor can edit the run again.
 func (w *Workspace) HandOver(move func()) {
 	restoreHistory := w.History.Checkpoint()
-	clicks := w.clicks.waiting
+	clicks := w.clicks
 	move()
 	restoreHistory()
-	w.clicks.waiting, w.Opening.IsHandover = clicks, true
+	w.clicks = clicks
+	w.clicks.isHandover = true
+}
+
+// EndHandover is called when the run has arrived, or will not.
+func (w *Workspace) EndHandover() { w.clicks.isHandover = false }
+
+// DeferChoice reports whether the visitor's choice of an algorithm, a state machine or a plugin must wait for the run that is
+// being opened. If so, choose is called when that run is shown, before the clicks that wait. Only the latest choice counts.
+func (w *Workspace) DeferChoice(choose func()) bool {
+	isOpening := w.Player.Phase() != player.Running && w.Traits().CanEdit
+	if !isOpening && !w.clicks.isHandover {
+		return false
+	}
+	w.clicks.choice = choose
+	return true
+}
+
+// takeChoice removes the choice that waits, and returns it or nil.
+func (q *clickQueue) takeChoice() (choose func()) {
+	choose, q.choice = q.choice, nil
+	return choose
 }

@@ -6,6 +6,9 @@
 // Lessons, rooms, figures and tools extend the workspace in two ways. A [Mode] decides how frames and actions are handled: to
 // add one, embed [Playground] and override what differs. A subscriber reacts to each [Event].
 //
+// Whatever should follow the opening of a run is passed to the call that opens it, and ends with that run. The player owns the
+// opening's progress.
+//
 // An action in the past starts a new branch of the run. A branch is only a recording and a moment, so many can be kept. The
 // address bar holds the address of the run that is shown, or none.
 //
@@ -13,7 +16,7 @@
 //	mode.go          the interface, the playground and the comparison
 //	event.go         notifications for other packages
 //
-//	open.go          opening and replacing runs
+//	open.go          opening and replacing runs, and what waits for them
 //	newrun.go        new runs
 //	link.go          runs from links and files
 //	address.go       the address bar and sharing
@@ -24,7 +27,7 @@
 //	storage.go       the state that survives a reload
 //
 //	act.go           actions on the cluster
-//	clicks.go        clicks that wait for the run to settle, and handovers
+//	clicks.go        clicks and choices that wait for the run to settle, and handovers
 //	delivery.go      manual delivery
 //	request.go       client requests
 //	operate.go       membership changes, leadership transfers, presets and cures

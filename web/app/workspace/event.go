@@ -16,8 +16,12 @@ type (
 	RunLeft struct{}
 	// RunReplaced precedes the opening of a new run, or of another version of this one.
 	RunReplaced struct{}
+	// RunRequested precedes each request to the worker of a side for a run.
+	RunRequested struct{ Side *player.Side }
 	// RunOpened reports that a worker has accepted a run. Its events have not arrived yet.
 	RunOpened struct{}
+	// RunShown reports that an opening has ended, and that the visitor has not chosen another run in the meantime.
+	RunShown struct{}
 	// LinkShown reports that the run of an ordinary link is ready, so its captions can be played.
 	LinkShown struct{}
 	// Acted reports that a worker has applied an action. Everything after At may have changed.

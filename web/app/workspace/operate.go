@@ -46,11 +46,10 @@ func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
 		}
 
 		selected := s.Selected // reopening the run clears it, but a node's menu needs it
-		ac.ws.History.revert()
-		ac.ws.Opening.Then = func() {
+		ac.ws.History.revert(func() {
 			s.Selected = selected
 			show()
-		}
+		})
 	}}
 
 	// An operation may name a node that does not exist yet. Nodes are numbered without gaps, so all up to it are added first.

@@ -30,8 +30,7 @@ func (w *Workspace) OfferPlayground(why string, then func()) {
 	shared := w.Mode.(SharedMode)
 	w.Popover.Close()
 	w.Player.Notify(player.Notice{Kind: player.NoticeError, Text: why, Label: texts.Get("room.bring-back"), OnClick: func() {
-		shared.Leave()
-		w.Opening.Then = then
+		shared.Leave(then)
 	}})
 }
 
@@ -45,9 +44,9 @@ func (w *Workspace) NeedsPlayground(then func()) bool {
 }
 
 // reviseTo is openVersion for a run in tabs.
-func (h *History) reviseTo(v Version, commit func()) {
+func (h *History) reviseTo(v Version, a arrival, commit func()) {
 	w := h.ws
-	retry := func() { h.openVersion(v, commit) }
+	retry := func() { h.openVersion(v, a, commit) }
 	if len(v.Scripts) > 1 {
 		w.OfferPlayground(texts.Get("room.tabs.comparison"), retry)
 		return
@@ -55,7 +54,7 @@ func (h *History) reviseTo(v Version, commit func()) {
 	w.Mode.(SharedMode).Revise(Revision{
 		Script: v.Scripts[0], At: v.Goal.Cursor, Events: v.Events, Playing: v.Goal.Playing, Retry: retry,
 		OnAccepted: func() {
-			w.Replay.cancel()
+			w.expectRun(a)
 			commit()
 			h.branch = v.branch
 		},

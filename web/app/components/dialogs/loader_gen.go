@@ -28,7 +28,7 @@ func (c *Loader) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "loader"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "floating share loader"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "dialog"}, vugu.VGAttribute{Namespace: "", Key: "tabindex", Val: "-1"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", c.Heading)
-			vgn.AddAttrInterface("data-needed", c.Opening.NeededFile != nil)
+			vgn.AddAttrInterface("data-needed", c.EngineDialog.Needed != nil)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -96,7 +96,7 @@ func (c *Loader) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "own-example"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("hidden", c.Opening.NeededFile != nil)
+						vgn.AddAttrInterface("hidden", c.EngineDialog.Needed != nil)
 						vgn.AddAttrInterface("title", T("own.example.says"))
 						vgn.SetInnerHTML(T("own.example"))
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -150,7 +150,7 @@ func (c *Loader) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute(nil)}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", c.Opening.NeededFile != nil)
+				vgn.AddAttrInterface("hidden", c.EngineDialog.Needed != nil)
 				{
 					vgparent := vgn
 					_ = vgparent

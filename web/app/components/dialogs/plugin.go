@@ -21,7 +21,7 @@ type Loader struct {
 // NewLoader returns the dialog that loads a plugin.
 func NewLoader(p *page.Page) Loader {
 	c := Loader{Workspace: p.Workspace, EngineDialog: p.EngineDialog, Heading: texts.Get("own.title"), Description: texts.Get("own.says")}
-	if needed := p.Opening.NeededFile; needed != nil {
+	if needed := p.EngineDialog.Needed; needed != nil {
 		c.Heading = texts.Get("own.needed")
 		c.Description = texts.Get("own.needed.says", "digest", scenario.FormatFileDigest(needed.Digest))
 		if needed.OtherDigest != 0 && p.EngineDialog.Problem == "" {
