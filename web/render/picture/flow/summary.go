@@ -90,15 +90,14 @@ func (p *Picture) bandsAbove(fold int) []int {
 func (p *Picture) summaryAbove(fold, end int) summary {
 	const cachedMax = 64
 	event, _ := p.foldEvent(fold)
-	p.story.Update(p.key.run, p.eventsAbove(end))
-	key := summaryKey{fold, event, p.fromEvent, p.story.Version(), p.cutsArrow(fold, end), p.isStill, p.height}
+	key := summaryKey{fold, event, p.fromEvent, p.storyAt(end).Version(), p.cutsArrow(fold, end), p.isStill, p.height}
 	s, ok := p.summaries[key]
 	if !ok {
 		if len(p.summaries) >= cachedMax {
 			clear(p.summaries)
 		}
-		p.story.Cut(event, key.cutsArrow)
-		s = p.summarize(p.bandsAbove(fold))
+		lines := p.storyAt(end).Before(event, key.cutsArrow)
+		s = p.summarize(lines, p.bandsAbove(fold))
 		p.summaries[key] = s
 	}
 	return s
@@ -116,28 +115,28 @@ func (p *Picture) shownSummary() summary {
 	return s.last(p.summaryHeight)
 }
 
-// summarize interleaves the lines of the story with bands.
-func (p *Picture) summarize(bands []int) (s summary) {
+// summarize interleaves lines with bands.
+func (p *Picture) summarize(lines rounds.Excerpt, bands []int) (s summary) {
 	const skippedMax = 8 // of the rounds that end before a still begins; an older one may reach into it
 	reach := p.height
 	if p.isStill { // it may leave out most of its lines
 		reach *= 16
 	}
 
-	i := p.story.Len() - 1
+	i := lines.Len() - 1
 	hasOlder := func() bool { return i >= 0 || len(bands) > 0 }
 	h := 0.
 	skipped := 0
 	for hasOlder() && h <= reach && skipped < skippedMax {
 		begins := -1
 		if i >= 0 {
-			begins = p.story.First(i)
+			begins = lines.First(i)
 		}
 		if n := p.countSharingBand(bands, begins); n > 0 {
 			s = append(s, p.bandStrip(bands[len(bands)-n:]))
 			bands = bands[:len(bands)-n]
 		} else {
-			round := p.story.Line(i)
+			round := lines.Line(i)
 			i--
 			if round.Last < p.fromEvent {
 				skipped++

@@ -24,7 +24,7 @@ func ExampleStory() {
 	var story rounds.Story
 	for _, at := range []consensus.Time{5 * ms, 25 * ms, 5 * ms} {
 		story.Update(run, run.CursorAt(at).Events)
-		fmt.Printf("%v: %v\n", at, story.Line(0).Sentence)
+		fmt.Printf("%v: %v\n", at, story.All().Line(0).Sentence)
 	}
 	// Output:
 	// 5ms: N1 runs in term 1: 1 of 3 votes so far

@@ -135,8 +135,8 @@ func TestBothFormsOfALineKeepTheCause(t *testing.T) {
 			for fold := range run.Len() + 1 {
 				var l rounds.Line
 				s.Update(run, fold)
-				if c.line < s.Len() {
-					l = s.Line(c.line)
+				if c.line < s.All().Len() {
+					l = s.All().Line(c.line)
 				}
 				isDue := isTold || fold == run.Len() // Once told, it stays.
 				isTold = strings.Contains(l.Sentence.String(), want) && strings.Contains(l.Brief.String(), want)
