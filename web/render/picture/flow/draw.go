@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 
@@ -120,9 +119,9 @@ func (d *drawing) frame(area display.Box) (notice cell, isBehind bool) {
 		d.height = max(1, area.H-notice.bottom)
 		lag := d.lag(func(row int) float64 { return d.row(row).height })
 		d.latest = d.moved(position{row: d.rowCount}, d.edgeRoom+rowGap-d.height-lag)
-		d.openLine(d.Scene.Selected)
+		d.trackSelection(d.Scene.Selected)
 		following := d.following()
-		if !d.isScrolled && !d.isFrozen {
+		if d.viewport.mode == modeFollowing {
 			d.framing = following
 		}
 		isBehind = d.framing != following
@@ -148,7 +147,7 @@ func (d *drawing) drawWindow() {
 	d.Unclip()
 }
 
-func (d *drawing) x(id consensus.NodeID) float64 { return d.grid.x(id) - d.left }
+func (d *drawing) x(id consensus.NodeID) float64 { return d.grid.x(id) - d.viewport.left }
 func (d *drawing) bottom() float64               { return d.window.Y + d.window.H }
 
 func (d *drawing) isVisible(r placedRow) bool {
@@ -292,7 +291,7 @@ func (d *drawing) drawSteps() {
 func (d *drawing) drawStep(index int, c *cell, y float64) {
 	s := &d.diagram.Steps[index]
 	b := d.boxOf(index)
-	origin := display.Pt(-d.left, y)
+	origin := display.Pt(-d.viewport.left, y)
 
 	switch {
 	case c.isGuest:
@@ -310,7 +309,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 		d.drawLines(c.lines, origin, d.drawLabel(c, b, s.Change == sequence.Fault))
 	}
 
-	isMarked := d.walkedStep == index+1
+	isMarked := d.viewport.walkedStep == index+1
 	if s.Kind != sequence.Quiet && b.Overlaps(d.window) {
 		if isMarked || d.ownsLabel(c, b) {
 			d.targets = append(d.targets, target{Box: b, pick: view.Pick{Step: s.Event + 1}})
@@ -325,7 +324,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 // ownsLabel reports whether a tap on label b picks the step of c although the keyboard is not at it. Of the steps that
 // share a label, a tap picks the one that the keyboard is at, or else the label's own.
 func (d *drawing) ownsLabel(c *cell, b display.Box) bool {
-	return !c.isGuest && (d.walkedStep == 0 || d.boxOf(d.walkedStep-1) != b)
+	return !c.isGuest && (d.viewport.walkedStep == 0 || d.boxOf(d.viewport.walkedStep-1) != b)
 }
 
 // cornerRadius returns the radius of the corners of a step's frame.
@@ -442,7 +441,7 @@ func (d *drawing) drawWalker() {
 		d.Ungroup()
 		return
 	}
-	number := cmp.Or(d.walkedStep, d.stepCount)
+	number := d.keyboardStep()
 	s := &d.diagram.Steps[number-1]
 	r := d.row(s.Row)
 	c := &r.cells[number-1-r.firstStep]
