@@ -59,12 +59,30 @@ func (f *Figure) Command(name, value string) {
 	}
 }
 
-// seek pauses at the moment that a text names. If the run is not open yet, the figure will begin at that moment.
+// seek pauses at the moment that a text names. If no run has been shown yet, the figure will begin at that moment.
 func (f *Figure) seek(text string) {
-	if f.authorScript == "" {
-		f.Look.T = text
-		f.opensPaused = true
-	} else if moment := f.parseMoment(text); moment != nil {
+	if f.layout.NodeCount > 0 || f.restoring != nil {
+		f.queuedSeek = text
+		f.beginQueuedSeek()
+		return
+	}
+
+	f.Look.T = text
+	f.opensPaused = true
+	if f.authorScript != "" {
+		f.startMoment = f.parseMoment(text)
+	}
+}
+
+// beginQueuedSeek carries out the article's seek, unless an opening or a restore would move the cursor afterward.
+func (f *Figure) beginQueuedSeek() {
+	if f.player.Phase() != player.Running || f.restoring != nil {
+		return
+	}
+
+	moment := f.parseMoment(f.queuedSeek)
+	f.queuedSeek = ""
+	if moment != nil {
 		f.player.SetPlaying(false)
 		f.playsAfterSeek = false
 		f.seekTarget = moment
