@@ -27,7 +27,7 @@ func (f *Figure) Command(name, value string) {
 		return
 	}
 
-	// A seek may come before the run is open, because it then sets the moment at which the figure begins.
+	// Only a seek can wait for the run to open.
 	if f.player.Phase() != player.Running && name != "seek" {
 		f.sendError(texts.Get("figure.not-yet"))
 		return
@@ -40,7 +40,8 @@ func (f *Figure) Command(name, value string) {
 	case "pause":
 		f.player.SetPlaying(false)
 	case "seek":
-		f.seek(value)
+		f.queueSeek(value)
+		f.advance()
 	case "step":
 		steps, err := strconv.Atoi(value)
 		if err != nil || steps < -commandStepsMax || steps > commandStepsMax {
@@ -59,37 +60,6 @@ func (f *Figure) Command(name, value string) {
 	}
 }
 
-// seek pauses at the moment that a text names. If no run has been shown yet, the figure will begin at that moment.
-func (f *Figure) seek(text string) {
-	if f.layout.NodeCount > 0 || f.restoring != nil {
-		f.queuedSeek = text
-		f.beginQueuedSeek()
-		return
-	}
-
-	f.Look.T = text
-	f.opensPaused = true
-	if f.authorScript != "" {
-		f.startMoment = f.parseMoment(text)
-	}
-}
-
-// beginQueuedSeek carries out the article's seek, unless an opening or a restore would move the cursor afterward.
-func (f *Figure) beginQueuedSeek() {
-	if f.player.Phase() != player.Running || f.restoring != nil {
-		return
-	}
-
-	moment := f.parseMoment(f.queuedSeek)
-	f.queuedSeek = ""
-	if moment != nil {
-		f.player.SetPlaying(false)
-		f.playsAfterSeek = false
-		f.seekTarget = moment
-		f.continueSeek()
-	}
-}
-
 // Title returns the author's title of the run, or else names its algorithm. It stays the same while the run plays.
 func (f *Figure) Title() string {
 	if origin := f.ws.Share.Origin(); origin != nil && origin.Title != "" {
@@ -105,9 +75,21 @@ func (f *Figure) Title() string {
 // verdictWords are the values of "state" in a "verdict" message, indexed by frame.VerdictState.
 var verdictWords = [...]string{"", "equal", "differs", "stopped"}
 
+// reported is what the article was last told, so that each change is sent once.
+type reported struct {
+	isReady          bool
+	time             Message
+	verdict          frame.VerdictState
+	marker           int // may be NoMarker
+	violationPlusOne int // identifies the violation's event; 0: none
+}
+
+// forgetRun is called when another run opens, whose markers and violations are new to the article.
+func (r *reported) forgetRun() { r.marker, r.violationPlusOne = NoMarker, 0 }
+
 // Report sends the article a message for each change since the last call.
 func (f *Figure) Report() {
-	if f.player.Phase() != player.Running || f.restoring != nil {
+	if f.player.Phase() != player.Running || f.isRestoring() {
 		return
 	}
 	s := f.player.Sides[0]
@@ -119,10 +101,10 @@ func (f *Figure) Report() {
 }
 
 func (f *Figure) reportReady(s *player.Side) {
-	if f.readySent {
+	if f.reported.isReady {
 		return
 	}
-	f.readySent = true
+	f.reported.isReady = true
 	f.sendToArticle(Message{
 		"type": "ready", "title": f.Title(), "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
 		"markers": len(f.player.Markers), "end": int64(f.player.End()), "view": strings.Join(f.Parts(), ","),
@@ -132,29 +114,29 @@ func (f *Figure) reportReady(s *player.Side) {
 
 func (f *Figure) reportVerdict() {
 	origin := f.ws.Share.Origin()
-	if origin == nil || origin.Verdict.State == f.lastVerdict {
+	if origin == nil || origin.Verdict.State == f.reported.verdict {
 		return
 	}
-	f.lastVerdict = origin.Verdict.State
-	if f.lastVerdict != frame.Checking {
-		f.sendToArticle(Message{"type": "verdict", "state": verdictWords[f.lastVerdict], "t": int64(origin.Verdict.SameUntil)})
+	f.reported.verdict = origin.Verdict.State
+	if f.reported.verdict != frame.Checking {
+		f.sendToArticle(Message{"type": "verdict", "state": verdictWords[f.reported.verdict], "t": int64(origin.Verdict.SameUntil)})
 	}
 }
 
 func (f *Figure) reportTime(s *player.Side) {
 	message := Message{"type": "time", "t": int64(f.player.T()), "events": s.Cursor.Events, "playing": f.player.IsPlaying()}
-	if !maps.Equal(message, f.lastTimeMessage) {
-		f.lastTimeMessage = message
+	if !maps.Equal(message, f.reported.time) {
+		f.reported.time = message
 		f.sendToArticle(message)
 	}
 }
 
 func (f *Figure) reportMarker() {
 	i := f.CaptionMarker()
-	if i == f.lastMarker {
+	if i == f.reported.marker {
 		return
 	}
-	f.lastMarker = i
+	f.reported.marker = i
 	if i >= 0 {
 		marker := f.player.Markers[i]
 		f.sendToArticle(Message{"type": "marker", "marker": i + 1, "caption": texts.Plain(texts.Say(marker.Caption)), "t": int64(marker.At)})
@@ -163,8 +145,8 @@ func (f *Figure) reportMarker() {
 
 func (f *Figure) reportViolation(s *player.Side) {
 	v, hasFailed := narrate.Failure(&s.Run, s.Cursor)
-	if hasFailed && f.lastViolationPlusOne != v.Event+1 {
-		f.lastViolationPlusOne = v.Event + 1
+	if hasFailed && f.reported.violationPlusOne != v.Event+1 {
+		f.reported.violationPlusOne = v.Event + 1
 		f.sendToArticle(Message{"type": "violation", "name": v.Name, "text": v.Text, "t": int64(v.T), "event": v.Event})
 	}
 }

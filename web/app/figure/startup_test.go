@@ -58,3 +58,14 @@ func TestASeekWinsWheneverItArrives(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEarlySeekBecomesTheStart(t *testing.T) {
+	f := restoring(t, pagetest.LeaderCrash, snippet.Look{Mode: "play", T: "m1"}, "")
+	f.Do("seek", "m3")
+	f.MetricOf.ContinueFrom(700*ms, true /* playing */)
+	pagetest.Expect(t, "after the preview", fmt.Sprint(f.Player.T(), f.Player.IsPlaying()), "600ms false")
+
+	f.Do("act", "crash n2")
+	f.Acted(f.MetricOf.RestoreAuthorRun)
+	pagetest.Expect(t, "back in the author's run", fmt.Sprint(f.Player.T(), f.Player.IsPlaying()), "600ms false")
+}
