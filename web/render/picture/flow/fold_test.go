@@ -188,3 +188,17 @@ func TestAnOutlinedStillCutsNoArrow(t *testing.T) {
 		}
 	}
 }
+
+func TestRewindingAndSelectingInOneFrame(t *testing.T) {
+	late := sceneAt(t, failover, 370*ms)
+	early := late
+	early.Cursor = late.Run.CursorAt(30 * ms)
+	want := textOf(draw(new(flow.Picture), 1000, 380, early))
+
+	var p flow.Picture
+	draw(&p, 1000, 380, late)
+	early.Selected = view.Pick{Message: 1}
+	if got := textOf(draw(&p, 1000, 380, early)); got != want {
+		t.Errorf("the picture shows %s, want %s", got, want)
+	}
+}

@@ -38,6 +38,14 @@ func (p *Picture) Follow() {
 	p.viewport.walkedStep = 0
 }
 
+// followAnew is Follow for a run that was rewound or replaced. What was selected along with that must not freeze the old
+// framing, whose rows may be gone.
+func (p *Picture) followAnew(selected view.Pick) {
+	p.Follow()
+	p.viewport.selected.Step = selected.Step
+	p.viewport.selected.Message = selected.Message
+}
+
 // scrollTo unfolds all rows, and holds the window at a position, or at the end of the diagram.
 func (p *Picture) scrollTo(top position) {
 	if p.latest.isAbove(top) {
