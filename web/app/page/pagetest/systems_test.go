@@ -8,6 +8,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/internal/tier"
+	"parley/live/frame"
 	"parley/web/app/components/panels"
 	"parley/web/app/components/widget"
 	"parley/web/app/player"
@@ -209,5 +211,42 @@ func TestALessonEndsWithItsSimplification(t *testing.T) {
 	for address, isShown := range map[string]bool{"learn/gfs/1": false, "learn/gfs/99": true, "learn/majority/99": false} {
 		p := NewBrowser(NewVisitor(t, Storage{})).Visit(t, address)
 		Expect(t, "the note at "+address, p.Screen().Card.Simplification != nil, isShown)
+	}
+}
+
+// The first request after a failover must succeed. A visitor who sees it fail concludes that the failover has failed.
+func TestSampledARequestSucceedsAfterAFailover(t *testing.T) {
+	for _, algorithm := range Open(t, nil).Player.Algorithms() {
+		for visit := range tier.Sample(1, 5) {
+			t.Run(fmt.Sprint(algorithm, visit), func(t *testing.T) {
+				b := NewBrowser(Open(t, nil))
+				j := &journey{Visitor: b.Tabs[0], browser: b}
+				j.Tick(consensus.Duration(visit) * ms) // the page draws its seeds from the times between frames
+				j.Acted(func() { j.NewRuns.ChooseAlgorithm(algorithm) })
+				j.awaitIntroduction()
+				j.Player.SetSpeed(12)
+				wait := func() {
+					s, end := j.Side(), j.Player.T()+3*consensus.Second
+					j.Until("a quiet cluster", func() bool {
+						return j.Player.T() >= end || !j.Player.IsPlaying() || s.Head.State == frame.Idle && s.Cursor.Events == s.Run.Len()
+					})
+				}
+				wait()
+
+				j.Acted(j.Actions.CrashLeader)
+				if downNode(j.Side()) == consensus.None && !j.Side().ElectsLeader() { // there is no such button
+					j.Acted(func() { j.Actions.CrashOrRestart(1) })
+				}
+				wait()
+				Expect(t, "a node is down", downNode(j.Side()) != consensus.None, true)
+				for range 2 {
+					earlier := len(operations(j.Side()))
+					j.Acted(func() { j.Requests.SendWrite(consensus.None) })
+					wait()
+					Expect(t, "the requests", len(operations(j.Side())), earlier+1)
+					Expect(t, "the outcome", j.lastOperation().State, inspect.OpDone)
+				}
+			})
+		}
 	}
 }
