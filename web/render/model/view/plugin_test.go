@@ -99,7 +99,7 @@ func TestATrapStaysInTheHeadlineAfterARestart(t *testing.T) {
 		{trace.Event{T: 2, Kind: trace.Role, Node: 1, Sub: raft.Leader}, "N1 is now a leader in term 3."},
 		{trace.Event{T: 3, Kind: trace.Crash, Node: 2, Sub: trace.CrashTrapped, D: 1}, trapped + " The error is “no leader”."},
 		{trace.Event{T: 3, Kind: trace.Violation, Node: 2, Sub: 200}, "“invariant 200” is violated. invariant 200"},
-		{trace.Event{T: 4, Kind: trace.Boot, Node: 2}, "N2 restarts with an empty disk. It has forgotten everything."},
+		{trace.Event{T: 4, Kind: trace.Boot, Node: 2}, "N2 restarts. It had saved nothing on its disk."},
 		{trace.Event{T: 5, Kind: trace.Crash, Node: 2}, "N2 crashes. It loses its memory but keeps its disk."},
 	})
 	check(t, s, map[string]string{"headline at 3ms 4ms": "3ms: " + trapped + "\n4ms: " + trapped})

@@ -146,3 +146,13 @@ func TestOnlyItsHolderSeesAHint(t *testing.T) {
 		}
 	}
 }
+
+func TestOmittedKeysAreCounted(t *testing.T) {
+	run := simulate(t, "raft", "at 200ms request c1: set a 1\nat 300ms request c1: set b 1\nat 400ms request c1: set c 1\n")
+	for at, want := range map[consensus.Time]bool{390 * ms: false, 490 * ms: true} {
+		labels := scenetest.LabelsOf(scenetest.Shapes(t, new(Picture), 1400, 800, sceneOf(run, "node", at)))
+		if _, got := labels["+1"]; got != want {
+			t.Errorf("at %v, a key is said to be omitted: %t", at, got)
+		}
+	}
+}

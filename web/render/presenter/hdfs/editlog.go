@@ -167,7 +167,9 @@ func namespace(m shape.Moment, n *trace.Node) string {
 	for _, line := range m.Data(n, pathsMax).Lines {
 		paths = append(paths, strings.TrimSpace(line.Name+" "+strings.TrimSuffix(line.Value, "/")))
 	}
-	return strings.Join(paths, " ")
+
+	// The count comes first, because a narrow caption is cut at its end.
+	return strings.TrimSpace(m.OmittedData(n, len(paths)) + " " + strings.Join(paths, " "))
 }
 
 // exitReason says why a NameNode has exited, or returns "".

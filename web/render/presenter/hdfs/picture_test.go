@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/trace"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
@@ -18,12 +19,13 @@ const oneFolder = "engine hdfs\nclients 2\nlatency 5ms jitter 0s patience 10s\na
 
 func TestJournalsTellTheirStory(t *testing.T) {
 	const (
-		write   = "at 130ms request c1 via n2: mkdir /b\n"
-		split   = "at 120ms cut n2 > n1\nat 680ms request c2 via n3: mkdir /b\nat 750ms request c1 via n2: mkdir /c\n"
-		skipped = "at 120ms crash n6\n" + write + "at 180ms restart n6\n"
-		doomed  = skipped + "at 340ms crash n5\nat 350ms request c1: mkdir /c\n"
-		one     = "1–, in progress"
-		two     = "1–2, finalized; 3–, in progress"
+		write     = "at 130ms request c1 via n2: mkdir /b\n"
+		split     = "at 120ms cut n2 > n1\nat 680ms request c2 via n3: mkdir /b\nat 750ms request c1 via n2: mkdir /c\n"
+		skipped   = "at 120ms crash n6\n" + write + "at 180ms restart n6\n"
+		doomed    = skipped + "at 340ms crash n5\nat 350ms request c1: mkdir /c\n"
+		fivePaths = write + "at 180ms request c1: mkdir /c\nat 230ms request c1: mkdir /d\nat 280ms request c1: mkdir /e\n"
+		one       = "1–, in progress"
+		two       = "1–2, finalized; 3–, in progress"
 	)
 	for _, c := range []struct {
 		faults                   string
@@ -32,6 +34,7 @@ func TestJournalsTellTheirStory(t *testing.T) {
 		card, segments, headline string
 	}{
 		{write, 160, 2, "/a /b", one, "on 3 of 3 JournalNodes"},
+		{fivePaths, 400, 2, "+1 /b /c /d /e", one, ""},
 		{split, 200, 1, "lock: N2", one, "cut off from ZooKeeper"},
 		{split, 740, 2, "/a", two, "only N3 can write"},
 		{split, 769, 2, "no: promised epoch 2", two, "N2 was fenced"},
@@ -110,4 +113,15 @@ func TestThePictureFitsAllSizes(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestANameNodeLosesNoDiskWhenItRestarts(t *testing.T) {
+	run := scenetest.Simulate(t, oneFolder+"at 120ms crash n2\nat 130ms restart n2\n", 200*consensus.Millisecond)
+	said := ""
+	for i := range run.Len() {
+		if e := run.Event(i); e.Kind == trace.Boot && e.T > 0 {
+			said = narrate.Sentence(run, i)
+		}
+	}
+	scenetest.Expect(t, "the restart", said, "N2 restarts. It had saved nothing on its disk.")
 }

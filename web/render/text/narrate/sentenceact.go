@@ -87,8 +87,10 @@ func bootSentence(run *view.Run, i int, e *trace.Event, args []string) string {
 		return run.Lang.Count(leadershipOf(run).beginKey, run.NodesAfter(0), "leaderword", run.LeaderWord())
 	case e.IsFromDisk():
 		return run.Lang.Get("event.restart", append(args, "size", wording.FormatSize(int64(e.DiskBytes())))...)
-	case e.T > 0 && !isNewNode:
+	case run.State(i).Wiped.Has(e.Node):
 		return run.Lang.Get("event.reboot", args...)
+	case e.T > 0 && !isNewNode:
+		return run.Lang.Get("event.restart-unsaved", args...)
 	}
 	return run.Lang.Get("event.boot", args...)
 }

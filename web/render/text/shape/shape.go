@@ -3,6 +3,7 @@ package shape
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -140,6 +141,19 @@ func (m Moment) Data(n *trace.Node, lineCount int) view.Copy {
 		return view.Copy{}
 	}
 	return m.Run.Copies(m.Cursor.Events, lineCount)[n.ID-1]
+}
+
+// OmittedData returns a label such as "+2" for the lines of a node's data beyond the few that are shown, or "" if there are none.
+func (m Moment) OmittedData(n *trace.Node, shownCount int) string {
+	// One limit for all callers lets them share the cached lines.
+	const omittedMax, shownMax = 20, 8
+	switch omitted := len(m.Data(n, shownMax+omittedMax+1).Lines) - shownCount; {
+	case omitted > omittedMax:
+		return "+…"
+	case omitted > 0:
+		return "+" + strconv.Itoa(omitted)
+	}
+	return ""
 }
 
 // A Cell is what one node stores in one column.

@@ -133,7 +133,9 @@ func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *tra
 	if f.Flags&consensus.FlagNo != 0 {
 		if next := int(m.EndEvent); next > 0 && next < run.Len() {
 			switch e := run.Event(next); {
-			case e.Kind == trace.Refuse && e.LeaderHint().IsNode():
+			case e.Kind == trace.Refuse && e.Status() == consensus.StatusTooFewReplicas:
+				return run.Lang.Get("label.too-few")
+			case e.Kind == trace.Refuse && e.Status() == consensus.StatusNotLeader && e.LeaderHint().IsNode():
 				return run.Lang.Get("label.redirect", "node", run.Name(e.LeaderHint()))
 			case e.Kind == trace.Refuse && e.Status() == consensus.StatusDisconnected:
 				return run.Lang.Get("label.disconnected")
