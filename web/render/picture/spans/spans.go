@@ -269,7 +269,12 @@ func (d *drawing) path(a *shape.Arrow) (from, to display.Point, progress float64
 	if a.IsLost {
 		return from, to, .85
 	}
-	return from, to, display.Clamp(float64(d.Scene.Cursor.T-a.Sent)/float64(max(1, a.Due-a.Sent)), 0, 1)
+
+	progress = display.Clamp(float64(d.Scene.Cursor.T-a.Sent)/float64(max(1, a.Due-a.Sent)), 0, 1)
+	if a.IsWaiting {
+		progress = min(progress, .5)
+	}
+	return from, to, progress
 }
 
 func (d *drawing) drawArrow(a *shape.Arrow) {

@@ -72,7 +72,8 @@ type Span struct {
 	right              consensus.ServiceWrite
 }
 
-// An Arrow is a request from one lane to another. A broadcast is one arrow.
+// An Arrow is a request from one lane to another. A broadcast is one arrow, which lands when it has reached a quorum,
+// or with the message that gets it rejected.
 type Arrow struct {
 	From, To           consensus.NodeID
 	Sent, Due          consensus.Time
@@ -80,7 +81,9 @@ type Arrow struct {
 	Hue, ValueHue      int // ValueHue is 0 if it carries no value
 	IsWrong, IsRefused bool
 	IsLost             bool
+	IsWaiting          bool   // for manual delivery or a paused node, so Due only gives it a direction
 	first, last        uint32 // send numbers
+	rejectedWith       uint32 // the send number of the message whose refusal has left no quorum
 	refusers, missed   consensus.NodeSet
 }
 
@@ -143,6 +146,14 @@ func (t *Tenures) Seek(m Moment) {
 	}
 
 	latency := max(consensus.Millisecond, consensus.Duration(run.Parameter(m.State, scenario.Latency, consensus.None, consensus.None)))
+	for _, a := range t.Arrows {
+		a.Due = a.landing(m, quorums)
+		a.IsWaiting = a.Due == Ongoing
+		if a.IsWaiting {
+			a.Due = m.Cursor.T + latency
+		}
+	}
+
 	t.Lanes = t.Lanes[:0]
 	if hasService {
 		for i := range m.State.Clients {
@@ -169,6 +180,67 @@ func (t *Tenures) Seek(m Moment) {
 	t.Lanes = slices.Insert(t.Lanes, (len(t.Lanes)+1)/2, acceptors)
 	t.Pace = latency * 5 / 4
 	t.Cluster = t.lang.Get("spans.others")
+}
+
+// landing returns when an arrow lands, as far as that is known at m, or Ongoing if nobody can tell yet.
+func (a *Arrow) landing(m Moment, quorums spec.Quorums) consensus.Time {
+	if a.rejectedWith != 0 {
+		return arrivalOf(m, a.rejectedWith).at
+	}
+
+	var arrivals []arrival
+	for id := a.first; id <= a.last; id++ {
+		if next := arrivalOf(m, id); !next.isLost {
+			arrivals = append(arrivals, next)
+		}
+	}
+	if len(arrivals) == 0 {
+		return arrivalOf(m, a.first).at
+	}
+	slices.SortFunc(arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
+
+	// A prepare points at the promise that it wins, which begins once the other nodes are no quorum; see readTerm.
+	all := consensus.FirstNodes(len(m.State.Nodes))
+	last := len(arrivals) - 1
+	var reached consensus.NodeSet
+	for _, next := range arrivals[:last] {
+		reached = reached.Union(consensus.SetOf(a.From, next.node))
+		isEnough := quorums.CanDecide(reached.Minus(a.refusers))
+		if a.ValueHue == 0 {
+			isEnough = !quorums.CanDecide(all.Minus(reached))
+		}
+		if isEnough {
+			return next.at
+		}
+	}
+	return arrivals[last].at
+}
+
+// An arrival says when a message reaches its receiver, or would have if it is lost.
+type arrival struct {
+	node   consensus.NodeID
+	at     consensus.Time // Ongoing while it waits
+	isLost bool
+}
+
+// arrivalOf returns what is known at m about a message that has been sent by then.
+func arrivalOf(m Moment, message uint32) arrival {
+	if f := m.State.Flight(message); f != nil {
+		if f.Held || f.Due < m.Cursor.T {
+			return arrival{node: f.To, at: Ongoing}
+		}
+		return arrival{node: f.To, at: f.Due}
+	}
+
+	sent, ended := m.Run.MessageEvents(message)
+	if sent < 0 || ended < 0 { // only in a malformed trace
+		return arrival{at: m.Cursor.T, isLost: true}
+	}
+	end := m.Run.Event(ended)
+	if end.Kind == trace.Loss {
+		return arrival{at: max(end.T, m.Run.Event(sent).Arrival()), isLost: true}
+	}
+	return arrival{node: end.Node, at: end.T}
 }
 
 // hue returns the color of a client or a proposer. Proposers skip blue, which often names a value.
@@ -248,7 +320,7 @@ func (t *Tenures) readLeases(e *trace.Event) {
 		t.readGrant(e)
 	case e.Kind == trace.Send && e.Peer == consensus.Service:
 		t.end(Record, e.Peer, "", e.T)
-		t.Arrows = append(t.Arrows, &Arrow{From: e.Node, To: e.Peer, Sent: e.T, Due: e.Arrival(), Hue: t.hue(e.Node), first: e.ID, last: e.ID})
+		t.Arrows = append(t.Arrows, &Arrow{From: e.Node, To: e.Peer, Sent: e.T, Hue: t.hue(e.Node), first: e.ID, last: e.ID})
 	case e.Kind == trace.Loss:
 		t.arrow(e.ID).IsLost = true
 	case e.Kind == trace.Served:
@@ -269,7 +341,7 @@ func (t *Tenures) readLeases(e *trace.Event) {
 		}
 
 		a := t.arrow(run.Event(max(0, t.next-1)).ID) // the write's Deliver event
-		a.Due, a.IsWrong, a.IsRefused = e.T, s.IsWrong, s.IsRefused
+		a.IsWrong, a.IsRefused = s.IsWrong, s.IsRefused
 		t.begin(s)
 	}
 }
@@ -320,10 +392,12 @@ func (t *Tenures) readPromises(m Moment, e *trace.Event, quorums spec.Quorums) {
 		a.IsLost = !quorums.CanDecide(all.Minus(a.missed))
 	case e.Kind != trace.Send || e.IsClientMessage() || run.IsHeartbeat(e.ID):
 	case e.Flags&consensus.FlagNo != 0:
-		a := t.arrow(run.Index.CauseOf(e.ID))
+		request := run.Index.CauseOf(e.ID)
+		a := t.arrow(request)
 		a.refusers.Add(e.Node)
 		if !a.IsRefused && !quorums.CanDecide(all.Minus(a.refusers)) {
 			a.IsRefused = true
+			a.rejectedWith = request
 			a.Label = t.lang.Get("spans.rejected", "request", a.Label)
 		}
 	default:
@@ -366,7 +440,6 @@ func (t *Tenures) readTerm(m Moment, e *trace.Event, quorums spec.Quorums) {
 	for _, a := range t.Arrows {
 		if sent, _ := run.MessageEvents(a.first); sent >= 0 && run.Event(sent).Term == e.Term {
 			s.Hue = a.Hue
-			a.Due = max(a.Due, e.T) // the arrow points at the promise that it won
 		}
 	}
 
@@ -401,7 +474,7 @@ func (t *Tenures) readBroadcast(e *trace.Event) {
 	}
 
 	if a := t.arrow(e.ID - 1); a.From == e.Node && a.Sent == e.T {
-		a.last, a.Due = e.ID, min(a.Due, e.Arrival())
+		a.last = e.ID
 		return
 	}
 
@@ -411,7 +484,7 @@ func (t *Tenures) readBroadcast(e *trace.Event) {
 
 	label := wording.SentLabel(run, e.ID)
 	verb, _, _ := strings.Cut(label.Brief, " ")
-	a := &Arrow{From: e.Node, Sent: e.T, Due: e.Arrival(), Label: verb + " " + run.TermText(e.Term), Hue: t.hue(e.Node), first: e.ID, last: e.ID}
+	a := &Arrow{From: e.Node, Sent: e.T, Label: verb + " " + run.TermText(e.Term), Hue: t.hue(e.Node), first: e.ID, last: e.ID}
 	if label.Value.HasEntry {
 		a.Label += " " + wording.EntryLabel(run, label.Value)
 		a.ValueHue = run.EntryHue(label.Value)
