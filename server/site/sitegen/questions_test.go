@@ -226,14 +226,15 @@ func TestQuestionPages(t *testing.T) {
 			"<h1>How &lt;Kafka&gt; lost", `content="/why/kafka.png"`, `hreflang="zh" href="/why/zh/kafka"`, "A warning from maintainers",
 			"Does N3 have m2 when it takes over?", "It removed m2", `<span class="bold">leader epochs</span>`, "What you would see",
 			"<del>off kafka.truncate-by-epoch</del>", "What if N2 does not crash?", "What we simplify", "&amp;show=kafka.truncate-by-epoch",
-			`href="#answer"`, `id="answer"`,
+			`href="#answer"`, `id="answer"`, "when it takes over? → No</a>",
 		},
-		"why/zh/kafka.html":      {`<html lang="zh" data-prefetch>`, "N3 接管时，还有 m2 吗？", ">按 leader epoch 截断</a>", `src="/why/zh/kafka.run.640.svg"`},
-		"why/index.html":         {`href="/why/kafka"`, `data-explains="kafka/kafka.truncate-by-epoch `},
-		"learn/search.en.json":   {"KIP-101", `"address":"/why/kafka"`, `"title":"Chubby"`, "PBFT itself. The closest algorithm here is Tendermint."},
-		"why/zh.html":            {`href="/why/zh/kafka"`, `href="/learn/zh/glossary"`, `href="/learn/generals"`},
-		"learn/zh/glossary.html": {`<a href="/why/zh/kafka">任期</a>`, "leader epoch", `href="https://kafka.example"`, `"Ceph"><span>version`},
-		"why/zh/kafka.png":       {"PNG"},
+		"why/kafka.run-end.640.svg": {"but lost"},
+		"why/zh/kafka.html":         {`<html lang="zh" data-prefetch>`, "N3 接管时，还有 m2 吗？", ">按 leader epoch 截断</a>", `src="/why/zh/kafka.run.640.svg"`},
+		"why/index.html":            {`href="/why/kafka"`, `data-explains="kafka/kafka.truncate-by-epoch `},
+		"learn/search.en.json":      {"KIP-101", `"address":"/why/kafka"`, `"title":"Chubby"`, "PBFT itself. The closest algorithm here is Tendermint."},
+		"why/zh.html":               {`href="/why/zh/kafka"`, `href="/learn/zh/glossary"`, `href="/learn/generals"`},
+		"learn/zh/glossary.html":    {`<a href="/why/zh/kafka">任期</a>`, "leader epoch", `href="https://kafka.example"`, `"Ceph"><span>version`},
+		"why/zh/kafka.png":          {"PNG"},
 	} {
 		for _, part := range parts {
 			if !strings.Contains(string(site[name]), part) {
@@ -279,5 +280,20 @@ func TestPredictionOfAFailureStopsAtItsAnswer(t *testing.T) {
 	comparison := moment(`id="run-run-end" [^>]*until="(.*?)"`, "")
 	if prediction != answered || comparison <= answered {
 		t.Errorf("the answer is at %v, but the figures stop at %v and %v", answered, prediction, comparison)
+	}
+}
+
+func TestAPosterDoesNotAnswerItsQuestion(t *testing.T) {
+	for _, name := range []string{"lost-quorum", "redis-failover"} {
+		f, _ := changed(t, name, "", "")
+		site, err := f.Build(t.Context(), "")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		poster := string(site["why/"+name+".run.640.svg"])
+		if !strings.Contains(poster, "2: ok") || regexp.MustCompile(`but (lost|missing)`).MatchString(poster) {
+			t.Errorf("%s: the poster must show the acknowledged write, but not its fate", name)
+		}
 	}
 }

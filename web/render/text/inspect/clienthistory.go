@@ -230,11 +230,12 @@ func RecentExchanges(s *view.Scene, client consensus.NodeID, limit int) (exchang
 func writeProblem(s *view.Scene, r *view.RequestRecord) string {
 	run, at := s.Run, s.Cursor
 
-	// Lessons ask what becomes of a missing write. So until an anomaly reveals it, it is marked only if the stage shows it
-	// anyway, and no question is open.
+	// Lessons ask what becomes of a write. So until an anomaly reveals it, an absent write is not marked while a question
+	// is open, and a missing one only if the stage shows it anyway.
 	fate := run.Fate(at.Events, r.Client, r.Seq)
-	isOnStage := shape.Of(run).Traits().StageShowsLogs && !s.HidesAnswers
-	if fate == trace.FateMissing && !isOnStage && len(run.Anomalies(at)) == 0 {
+	isAnswer := s.HidesAnswers && view.IsAbsent(fate)
+	isOffStage := fate == trace.FateMissing && !shape.Of(run).Traits().StageShowsLogs
+	if (isAnswer || isOffStage) && len(run.Anomalies(at)) == 0 {
 		return ""
 	}
 
