@@ -102,7 +102,7 @@ func newWaitingRow(w *workspace.Workspace, f *trace.Flight) WaitingRow {
 	label := wording.FlightLabel(run, f)
 	row := WaitingRow{
 		ID: f.ID, Route: run.Name(f.From) + " → " + run.Name(f.To), Label: label.Text,
-		Description: wording.MessageDescription(run, f.Kind), Class: "hue-" + strconv.Itoa(label.Hue(run, f.Term)),
+		Description: wording.MessageDescription(run, f.Kind), Class: "hue-" + strconv.Itoa(label.Hue(run, f.Term, f.SentAt)),
 	}
 	if f.Flags&consensus.FlagReply != 0 {
 		row.Class += " reply"

@@ -71,9 +71,16 @@ func TermHue(term consensus.Term) int {
 }
 
 // BallotHue returns the hue of a message without a value. Where color stands for values, a ballot takes the hue of the
-// value that its proposer wants, so that rivals differ from their first message.
-func (run *Run) BallotHue(term consensus.Term) int {
-	return cmp.Or(run.HueIndex(term), int(run.Index.valueHues.ballots[term]))
+// value that its proposer wants, so that rivals differ from their first message. That depends on the time, because a
+// proposer that has lost its disk may use a ballot again, for another value.
+func (run *Run) BallotHue(term consensus.Term, sentAt consensus.Time) int {
+	wanted := 0
+	for i, use := range run.Index.valueHues.ballots[term] {
+		if i == 0 || use.since <= sentAt {
+			wanted = int(use.hue)
+		}
+	}
+	return cmp.Or(run.HueIndex(term), wanted)
 }
 
 // CandidateHue returns the hue of the votes for a node. The hues of the first terms come last.
@@ -106,9 +113,15 @@ func (run *Run) ValueHue(c trace.Cell) int {
 // valueHueIndex is the part of Index that gives hues to values.
 type valueHueIndex struct {
 	hasEquivocation bool
-	named           uint16                   // bit i: a value is named after hue i
-	last            int                      // the hue of the last value that is not named after one
-	ballots         map[consensus.Term]uint8 // see BallotHue
+	named           uint16                         // bit i: a value is named after hue i
+	last            int                            // the hue of the last value that is not named after one
+	ballots         map[consensus.Term][]ballotUse // see BallotHue
+}
+
+// ballotUse is the hue of a ballot from a moment on.
+type ballotUse struct {
+	since consensus.Time
+	hue   uint8
 }
 
 // assignValueHue gives a new request the hue that it is named after, or else the next one that no name has taken.
@@ -145,17 +158,39 @@ func (x *Index) rankBallot(run *Run, e *trace.Event) {
 		return
 	}
 	x.ballotRanks[e.Term] = uint32(len(x.ballotRanks))
+	x.assignBallotHue(run, e)
+}
+
+// trackBallotReuse gives a ballot a new hue if its proposer prepares it again after a restart.
+func (x *Index) trackBallotReuse(run *Run, e *trace.Event) {
+	if e.Kind != trace.Send || e.Flags&consensus.FlagReply != 0 {
+		return
+	}
+	uses := x.valueHues.ballots[e.Term]
+	if len(uses) == 0 || run.Protocol.Proposer(e.Term) != e.Node {
+		return
+	}
+
+	if n := run.headState.Node(e.Node); n != nil && uses[len(uses)-1].since < n.UpOrDownSince {
+		x.assignBallotHue(run, e)
+	}
+}
+
+// assignBallotHue gives the ballot of an event the hue of the oldest request that waits for its proposer.
+func (x *Index) assignBallotHue(run *Run, e *trace.Event) {
 	if !run.traits.hasBallots || !run.traits.anyNodeProposes {
 		return
 	}
 
 	proposer := run.headState.Node(run.Protocol.Proposer(e.Term))
+	use := ballotUse{since: e.T}
 	var oldest *RequestRecord
 	for k, client := range run.headState.Clients {
 		r := x.FindRequest(consensus.Client(k+1), client.Seq)
 		waitsForProposer := r != nil && proposer != nil && IsHandling(proposer, &client)
 		if waitsForProposer && (oldest == nil || r.InvokeEvent < oldest.InvokeEvent) {
-			oldest, x.valueHues.ballots[e.Term] = r, r.hue
+			oldest, use.hue = r, r.hue
 		}
 	}
+	x.valueHues.ballots[e.Term] = append(x.valueHues.ballots[e.Term], use)
 }

@@ -59,7 +59,7 @@ func TestRivalBallotsHaveTheColorsOfTheirValues(t *testing.T) {
 	d := new(cluster.Picture).Prepare(nil, 900, 500, &s)
 	hues := map[string]int{}
 	for _, m := range d.Messages() {
-		hues[m.Label.Text] = m.Label.Hue(s.Run, m.Term)
+		hues[m.Label.Text] = m.Label.Hue(s.Run, m.Term, m.SentAt)
 	}
 	scenetest.Expect(t, "hues", fmt.Sprint(hues), "map[prepare 1.N1:10 prepare 1.N3:1]")
 }

@@ -177,7 +177,7 @@ func messageHue(run *view.Run, message uint32) int {
 	if run.Event(sent).Flags&consensus.FlagNo != 0 {
 		return 0
 	}
-	return wording.SentLabel(run, message).Hue(run, run.Event(sent).Term)
+	return wording.SentLabel(run, message).Hue(run, run.Event(sent).Term, run.Event(sent).T)
 }
 
 // addMessages names what a step sends, once for a whole broadcast.

@@ -104,7 +104,7 @@ func (d *drawing) addMessage(pick view.Pick, b display.Box) {
 	args := []string{"label", label.Text, "from", d.Run.Name(f.From), "to", d.Run.Name(f.To)}
 	b.W -= dropWidth + 1
 	d.moves = append(d.moves, move{
-		target: target{Box: b, pick: pick}, testID: "flow-deliver", label: label.Text, hue: label.Hue(d.Run, f.Term),
+		target: target{Box: b, pick: pick}, testID: "flow-deliver", label: label.Text, hue: label.Hue(d.Run, f.Term, f.SentAt),
 		text: d.Run.Lang.Get("list.value", "name", d.Run.Name(f.From), "value", label.Text), description: d.Run.Lang.Get("flow.deliver", args...),
 	})
 	b.X, b.W = b.X+b.W+1, dropWidth

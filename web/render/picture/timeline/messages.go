@@ -146,7 +146,7 @@ func (d *drawing) addMessage(id uint32) {
 func (d *drawing) messageLineStyle(send *trace.Event) display.Style {
 	fill, _ := d.TermColors(send.Term)
 	if d.showsDetail && (d.Run.IsColoredByValue() || d.Run.IsVote(send.MessageKind())) {
-		fill, _ = d.ColorsOfHue(wording.SentLabel(d.Run, send.ID).Hue(d.Run, send.Term))
+		fill, _ = d.ColorsOfHue(wording.SentLabel(d.Run, send.ID).Hue(d.Run, send.Term, send.T))
 	}
 	style := display.Style{Stroke: fill.WithAlpha(.85), Width: 1.25}
 	if send.Flags&consensus.FlagReply != 0 {

@@ -206,7 +206,12 @@ func pillWidth(text string, size float64) float64 {
 
 // drawPill draws a message around p, or a dot if text is empty. A request is filled, and a reply hollow.
 func (d *drawing) drawPill(e *trace.Event, label wording.MessageLabel, text string, p display.Point, size float64) {
-	hue := label.Hue(d.Run, e.Term)
+	sentAt := e.T
+	if m := d.Run.Index.Message(e.ID); m != nil {
+		sentAt = d.Run.Event(int(m.SendEvent) - 1).T
+	}
+
+	hue := label.Hue(d.Run, e.Term, sentAt)
 	fill, ink := d.ColorsOfHue(hue)
 	if hue == 0 && e.Peer.IsClient() {
 		fill, ink = d.Text, d.Paper

@@ -22,14 +22,14 @@ type MessageLabel struct {
 }
 
 // Hue returns the hue of a message with this label, sent in the given term.
-func (l MessageLabel) Hue(run *view.Run, term consensus.Term) int {
+func (l MessageLabel) Hue(run *view.Run, term consensus.Term, sentAt consensus.Time) int {
 	switch {
 	case l.Candidate != consensus.None:
 		return view.CandidateHue(l.Candidate)
 	case l.Value.HasEntry && run.IsColoredByValue():
 		return run.EntryHue(l.Value)
 	}
-	return run.BallotHue(term)
+	return run.BallotHue(term, sentAt)
 }
 
 // SentLabel returns the label of a message as it was sent, or the zero value if it has not been sent.
