@@ -465,7 +465,10 @@ func TestPicturesAgreeWithTheirCards(t *testing.T) {
 		{"generals", "proof", false, "caught lying", "a third or more"},
 		{"kafka", "next", true, "commits need 2", "missing"},
 		{"hdfs", "unfenced", false, "but not on N3", "missing"},
-		{"redis", "three", false, "but missing", "lost"},
+		{"redis", "three", false, "only here", "missing"},
+		{"repair", "leads", false, "4 votes", "is on"},
+		{"repair", "check", false, "4 votes", "is on"},
+		{"repair", "extra", false, "4 votes", "is on"},
 		{"redis", "left", false, "only here", "missing"},
 		{"redis", "left", true, "but lost", "+1"},
 		{"redis", "safe", false, "not on N6", "missing"},
@@ -537,4 +540,26 @@ func TestTheFirstPaxosLessonShowsWhatItSays(t *testing.T) {
 
 	s.HidesOverrides = false
 	pagetest.Contains(t, "outside the lesson", scene.Describe("flow", &s, 956, 4000), "Latency")
+}
+
+func TestKafkaSaysWhenEligibilityEnds(t *testing.T) {
+	all, err := pagetest.AllLessons()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	script := lesson.TruncateScript(all["kafka"]["run.txt"], 1465*ms) + "at 1465ms restart n2\n"
+	run := scenetest.Simulate(t, script, 1700*ms)
+	for at, want := range map[consensus.Time]bool{1464 * ms: true, 1500 * ms: false} {
+		shapes := scene.Draw("ring", scenetest.SceneAt(run, at), 956, 546).Shapes
+		isEligible := slices.ContainsFunc(shapes, func(s display.Shape) bool { return strings.Contains(s.Text, "eligible") })
+		pagetest.Expect(t, "N2 is eligible at "+scenario.FormatSpan(at), isEligible, want)
+	}
+
+	for lang, want := range map[string]string{"en": "until it learns that N2 lost power", "zh": "得知它断过电就会取消"} {
+		plan, _ := lesson.Parse("kafka", all["kafka"], lang)
+		for _, answer := range plan.Steps[4].Text.Answers {
+			pagetest.Contains(t, answer.Key, answer.Why, want)
+		}
+	}
 }
