@@ -280,7 +280,7 @@ var ruleTable = [...]spec.Rule{
 		Switchable:  true,
 		WhenOff:     "The leader commits a write that only it has. The next leader may not have it.",
 		Sentences: []string{
-			commitMajority: "{node} commits proposal ({term}, {d}): {b} of {c} nodes have logged it.",
+			commitMajority: "{node} commits proposal ({term}, {d}): {b} of {c} nodes have acked it.",
 			commitOff:      "{node} commits proposal ({term}, {d}) without a majority, because the rule is off.",
 		},
 		DecisiveOutcomes: 1 << commitOff,

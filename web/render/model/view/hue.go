@@ -144,7 +144,7 @@ func (x *Index) assignValueHue(run *Run, i int, e *trace.Event) {
 }
 
 // rankBallot numbers the ballots in the order in which they first appear. That rank selects the hue.
-func (x *Index) rankBallot(run *Run, e *trace.Event) {
+func (x *Index) rankBallot(run *Run, i int, e *trace.Event) {
 	if e.Term == 0 || !run.traits.hasSparseTerms || e.Term == x.lastBallot {
 		return
 	}
@@ -156,6 +156,9 @@ func (x *Index) rankBallot(run *Run, e *trace.Event) {
 	x.lastBallot = e.Term
 	if _, known := x.ballotRanks[e.Term]; known {
 		return
+	}
+	if len(x.ballotRanks) == 0 {
+		x.firstBallotEvent = i
 	}
 	x.ballotRanks[e.Term] = uint32(len(x.ballotRanks))
 	x.assignBallotHue(run, e)

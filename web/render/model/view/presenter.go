@@ -46,6 +46,8 @@ type Presenter interface {
 	Vote(run *Run, message uint32) (candidate consensus.NodeID, lastEntry string)
 	// Polls reports whether nodes repeat their requests until they succeed. The synopsis then has only the first attempt.
 	Polls() bool
+	// HasStoppedAsking reports whether a node whose role collects votes no longer asks for them.
+	HasStoppedAsking(at Cursor, n *trace.Node) bool
 }
 
 // A Sending is a message at the moment when a node sends it.
@@ -139,6 +141,8 @@ func (DefaultModel) Classify(_ *Run, s Sending) Sending { return s }
 func (DefaultModel) Vote(*Run, uint32) (consensus.NodeID, string) { return consensus.None, "" }
 
 func (DefaultModel) Polls() bool { return false }
+
+func (DefaultModel) HasStoppedAsking(Cursor, *trace.Node) bool { return false }
 
 // Stages returns the pictures on offer for a run, which need not be open. See [Presenter].
 func Stages(run *Run) []scenario.Stage {

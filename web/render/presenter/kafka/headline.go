@@ -8,7 +8,6 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
@@ -67,7 +66,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case unreachable.Len() > 0 && (!hasController || !heard.Has(leader)):
 		return say("stuck", unreachable)
 	case open.HasEntry && awaited.Len() > 0 && (!isBusy || r.Lagging.Union(unreachable).Len() > 0):
-		holders := view.NodesWithEntry(st, open, r.Watermark+1)
+		holders := run.Holders(st, open, r.Watermark+1)
 		args = append(args, "command", wording.QuoteText(wording.EntryLabel(run, open)))
 		if lacking := awaited.Minus(holders); lacking.Len() > 0 && acksAtOnce {
 			return say("at-risk", lacking)

@@ -29,7 +29,7 @@ func (c *clusterFacts) describeData() string {
 	}
 
 	cell := c.leader.At(i)
-	choice := shape.Of(c.Run).Choice(shape.Moment{Run: c.Run, Cursor: c.cursor, State: c.state}, i, c.quorums)
+	choice := c.choice(i)
 	if choice.Chosen && choice.Ballot == cell.Term {
 		return c.Lang.Count("single.chosen-unknown", 1, "command", wording.HeadlineCommand(c.Run, cell), "names", c.Name(c.leader.ID))
 	}
@@ -83,16 +83,12 @@ func (c *clusterFacts) describeSlot() string {
 	}
 
 	for back, key := range [...]string{"status.chosen-unknown", "status.next-slot"} {
-		i := slot - consensus.Index(back)
-		choice := shape.Of(c.Run).Choice(shape.Moment{Run: c.Run, Cursor: c.cursor, State: c.state}, i, c.quorums)
-		for _, id := range choice.Acceptors.Members() {
-			if cell := c.state.Node(id).At(i); choice.Chosen && cell.Client.IsClient() && cell.Term == choice.Ballot {
-				if c.HidesSlots() {
-					key = "single.chosen-unknown"
-				}
-				return c.Lang.Count(key, proposers.Len(), "command", wording.HeadlineCommand(c.Run, cell), "names", c.Names(proposers),
-					"slot", strconv.Itoa(int(slot)), "term", c.TermText(ballot))
+		if choice := c.choice(slot - consensus.Index(back)); choice.Chosen && choice.Value.Client.IsClient() {
+			if c.HidesSlots() {
+				key = "single.chosen-unknown"
 			}
+			return c.Lang.Count(key, proposers.Len(), "command", wording.HeadlineCommand(c.Run, choice.Value), "names", c.Names(proposers),
+				"slot", strconv.Itoa(int(slot)), "term", c.TermText(ballot))
 		}
 	}
 	return ""

@@ -61,7 +61,7 @@ func TestLinesGiveTheTrueReason(t *testing.T) {
 		"stall-loses-its-cause":      {"N5 fails in term 2: 2 of 5 votes. N5 can’t reach a quorum"},
 
 		"one-node-seems-to-acknowledge": {"[nobody] no [nobody] | set y 7: C1 gets “ok”. It was committed earlier"},
-		"a-deleted-copy-is-counted":     {"on 2 of 3, not committed", "deleted", "on 1 of 3, committed without a quorum"},
+		"a-deleted-copy-is-counted":     {"on 2 of 3, committed only later", "deleted", "on 1 of 3, committed without a quorum"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			expectLines(t, readScript(t, name), wanted...)
@@ -91,7 +91,7 @@ func TestALatePromiseIsNoSecondAttempt(t *testing.T) {
 func TestAStalledWriteKeepsItsReasonAfterTheRepair(t *testing.T) {
 	expectLines(t, "nodes 3\nclients 1\nfor 1500ms\nat 0s timeout n2\nat 400ms crash n1\nat 450ms crash n3\n"+
 		"at 600ms request c1 via n2: set k 9\nat 1s restart n3\n",
-		"k=9: on 1 of 3, not committed. N2 can’t reach a quorum", "k=9: on 2 of 3, committed")
+		"k=9: on 1 of 3, committed only later. N2 can’t reach a quorum", "k=9: on 2 of 3, committed")
 }
 
 func TestAnAbandonedBallotKeepsItsReasonAfterTheRepair(t *testing.T) {
@@ -187,8 +187,8 @@ func TestACopyOnANodeThatIsDownIsNotJoined(t *testing.T) {
 
 func TestLinesGiveNoUnrelatedReason(t *testing.T) {
 	for _, c := range []struct{ script, language, want, never string }{
-		{"lone-voter", "en", "on 1 of 1, not committed", "N5 lacks the acks"},
-		{"lone-voter", "zh", "未提交", "N5 未收到足够确认"},
+		{"lone-voter", "en", "on 1 of 1, committed only later", "N5 lacks the acks"},
+		{"lone-voter", "zh", "后来才提交", "N5 未收到足够确认"},
 		{"hint-during-read-repair", "en", "N1: “read repair”", "hint delivered"},
 		{"hint-during-read-repair", "zh", "读修复", "hint 已送达"},
 	} {

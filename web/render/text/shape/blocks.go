@@ -81,6 +81,9 @@ func (*blocks) tallies(f tallyFinder) []Tally {
 	return f.found
 }
 
+// IsSameEntry ignores rounds, because a block may be proposed in several.
+func (*blocks) IsSameEntry(a, b trace.Cell) bool { return view.EqualCommand(a, b) }
+
 func (*blocks) DescribeDecision(m Moment, d *view.Decision) string {
 	return m.DescribeCopies(d, "status.decided-block")
 }
