@@ -28,6 +28,12 @@ func someNode(p *pagetest.Visitor, n int) consensus.NodeID {
 	return consensus.NodeID(1 + n%len(p.Side().State().Nodes))
 }
 
+// goOn lets time pass in the run.
+func goOn(p *pagetest.Visitor, d consensus.Duration) {
+	p.Player.Show(p.Player.T() + d)
+	p.Player.ComputeAhead()
+}
+
 // changes are the deeds that Undo takes back.
 var changes = []deed{
 	{"crash or restart", func(p *pagetest.Visitor, n int) { p.Actions.CrashOrRestart(someNode(p, n)) }},
@@ -58,14 +64,8 @@ var changes = []deed{
 
 // moves are all other deeds.
 var moves = []deed{
-	{"go on", func(p *pagetest.Visitor, n int) {
-		p.Player.Show(p.Player.T() + consensus.Time(n%400)*ms)
-		p.Player.ComputeAhead()
-	}},
-	{"go on a little", func(p *pagetest.Visitor, n int) {
-		p.Player.Show(p.Player.T() + consensus.Time(n%40)*ms)
-		p.Player.ComputeAhead()
-	}},
+	{"go on", func(p *pagetest.Visitor, n int) { goOn(p, consensus.Duration(n%400)*ms) }},
+	{"go on a little", func(p *pagetest.Visitor, n int) { goOn(p, consensus.Duration(n%40)*ms) }},
 	{"step", func(p *pagetest.Visitor, n int) { p.Step(n%30 - 10) }},
 	{"go back", func(p *pagetest.Visitor, n int) { p.JumpTo(p.Player.End() / 100 * consensus.Time(n%100)) }},
 	{"undo", func(p *pagetest.Visitor, _ int) { p.History.Undo() }},
