@@ -101,6 +101,9 @@ func TestExtendedClassOverPlainHTTP(t *testing.T) {
 	student.Size(390, 664)
 	student.Type(`input[name="code"]`, code.String()+kb.Enter)
 	student.Type("#room-name", "张三")
+	if Eval[bool](student, `[...document.querySelectorAll("#ring > .static")].some((e) => e.checkVisibility({visibilityProperty: true}))`) {
+		t.Error("the front page's cluster stands behind the invitation")
+	}
 	student.Click(`#rooming [data-act="watch"]`)
 	teacher.WaitText("#members", "张三")
 
