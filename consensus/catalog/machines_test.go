@@ -32,7 +32,7 @@ func TestMachinesDescribeThemselves(t *testing.T) {
 	for _, m := range machines(t) {
 		i := m.Info
 		if i.Title == "" || i.Description == "" || len(i.Load) == 0 || len(i.MemberWrites) == 0 || len(i.Groups) == 0 {
-			t.Fatalf("%s: its MachineInfo needs Title, Description, Load, Own and Groups", i.Name)
+			t.Fatalf("%s: its MachineInfo needs Title, Description, Load, MemberWrites and Groups", i.Name)
 		}
 		own := m.New()
 		for n := 1; n <= 4; n++ {
@@ -80,7 +80,7 @@ func TestResponsesAreDecodedToTheirFormats(t *testing.T) {
 	for _, m := range machines(t) {
 		lists = append(lists, m.Info.Responses, m.Info.FieldValues)
 		if _, _, ok := m.Info.Responses.Decode(string(m.New().Apply(nil))); !ok {
-			t.Errorf("%s: its Answers do not begin with machine.CommonAnswers", m.Info.Name)
+			t.Errorf("%s: its Responses do not begin with machine.CommonResponses", m.Info.Name)
 		}
 	}
 	placeholder := regexp.MustCompile(`\{.*?\}`)
