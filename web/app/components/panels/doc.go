@@ -8,7 +8,7 @@
 //	source.go     the Go behind the current step
 //	data.go       the latest requests, and what a node's state machine holds
 //	clients.go    what clients saw, and whether a single machine could have answered like this
-//	compare.go    two runs side by side: metrics and words (verdict.go: which recovered sooner, and why)
+//	compare.go    two runs side by side: metrics and words (verdict.go: how each recovered)
 //	outages.go    why clients waited after a fault, in both runs
 //	parameters.go the settings (machine.go: the state machine and its reads)
 //	engine.go      the plugin that is running

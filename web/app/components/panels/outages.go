@@ -12,7 +12,7 @@ import (
 // Outages shows why clients waited after a fault, in two runs.
 type Outages struct {
 	*workspace.Workspace
-	Shown        bool // there was a fault
+	Shown        bool // there was a fault, and it hit both sides alike
 	Bars         []OutageBar
 	Phases       []PhaseRow
 	RulesOffText string
@@ -34,7 +34,8 @@ type PhaseRow struct{ Kind, Name, Description, FirstDuration, SecondDuration str
 var outagePhases = [...]string{"notice", "elect", "idle", "find", "commit"}
 
 func newOutages(w *workspace.Workspace, titles [2]string, first, second *metrics.Metrics) Outages {
-	c := Outages{Workspace: w, Shown: first.FaultAt >= 0 && second.FaultAt >= 0, RulesOffText: describeRulesOff(w.Player)}
+	hasFault := first.FaultAt >= 0 && second.FaultAt >= 0
+	c := Outages{Workspace: w, Shown: hasFault && metrics.IsHitAlike(first, second), RulesOffText: describeRulesOff(w.Player)}
 	firstPhases, firstTotal := first.Phases()
 	secondPhases, secondTotal := second.Phases()
 	for i, phase := range outagePhases {

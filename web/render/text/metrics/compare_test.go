@@ -57,8 +57,7 @@ func TestRaftAndMultiPaxosTie(t *testing.T) {
 	}{
 		"first commands": {"", 600 * ms},
 		"no fault":       {"", 1600 * ms},
-		"leader crash":   {"at 0s timeout n1\nat 800ms crash n1\n", 2500 * ms},
-		"follower crash": {"at 0s timeout n1\nat 800ms crash n2\n", 2500 * ms},
+		"a crash":        {"at 800ms crash n1\n", 2500 * ms},
 	} {
 		leadByRow := map[string]int{}
 		for seed := range seeds {
@@ -101,6 +100,32 @@ func TestOneCommandInProgressIsNoise(t *testing.T) {
 		busy := metrics.Metrics{Commands: 2, CommandMessages: messages}
 		if row := find(t, metrics.Compare(nil, settled, busy), "messages-each"); row.Better != want {
 			t.Errorf("%s and %s: %d is better, want %d", row.A, row.B, row.Better, want)
+		}
+	}
+}
+
+func TestLocalReadsAndSmallLeadsDecideNothing(t *testing.T) {
+	const load = "clients 2\npace 10/s\n"
+	raft, zab := measure(t, "raft", load, 3000*ms), measure(t, "zab", load, 3000*ms)
+	for _, key := range []string{"commands", "rate"} {
+		if row := find(t, metrics.Compare(nil, raft, zab), key); row.A == row.B || row.Better != 0 {
+			t.Errorf("%+v", row)
+		}
+	}
+	for lead, want := range []int{0, 0, 0, 1} {
+		raft.Answered, zab.Answered = 5, 5+lead
+		if row := find(t, metrics.Compare(nil, raft, zab), "done"); row.Better != want {
+			t.Errorf("%+v", row)
+		}
+	}
+}
+
+func TestOneAlgorithmIsRankedOnlyAfterTheSameFault(t *testing.T) {
+	const script = "clients 2\npace 10/s\nat 0s timeout n1\nat 800ms crash "
+	slow := measure(t, "raft", "patience 1500ms\n"+script+"n1\n", 4000*ms)
+	for crashed, want := range map[string]int{"n1": 1, "n2": 0} {
+		if row := find(t, metrics.Compare(nil, slow, measure(t, "raft", script+crashed, 4000*ms)), "outage"); row.Better != want {
+			t.Errorf("without %s: %+v", crashed, row)
 		}
 	}
 }

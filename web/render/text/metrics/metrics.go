@@ -18,6 +18,8 @@ type Metrics struct {
 	T consensus.Time // the moment
 
 	LeaderWord string // see spec.Protocol.LeaderWord
+	Engine     string // see scenario.Setup
+	TakesTurns bool   // the nodes lead in turn, without elections
 
 	// Nodes is the size of the cluster. It keeps working with ToleratedCrashes nodes down, or ToleratedByzantineNodes
 	// lying.
@@ -51,6 +53,7 @@ type Metrics struct {
 	view.AbsentCounts
 	GhostWrites int // writes without a response that took effect after a new leader had served a read without them
 
+	LastFault             view.Fault
 	availability.Failover                    // the recovery from the last fault
 	DecisionAfter         consensus.Duration // from that fault until the next command of a client was decided
 
@@ -75,6 +78,8 @@ func At(run *view.Run, at view.Cursor) Metrics {
 	}
 
 	metrics.LeaderWord = run.Protocol.LeaderWord
+	metrics.Engine = run.Setup.Engine
+	metrics.TakesTurns = run.Protocol.Leadership == spec.LeaderRotating
 	at.Events = max(0, min(at.Events, run.Len()))
 	fillTolerance(run, &metrics, at.Events)
 
@@ -174,6 +179,7 @@ func recentMedians(decisions []view.Decision) (medianHops int, medianLatency con
 // fillFailover fills in the durations that begin with the last fault in the first eventCount events.
 func fillFailover(run *view.Run, metrics *Metrics, eventCount int) {
 	metrics.Failover = run.Index.Meter.Failover(eventCount)
+	metrics.LastFault = run.Index.Faults.After(eventCount)
 	faults := run.Index.EventsByMark[view.MarkFault]
 	faultCount := view.CountBefore(faults, eventCount)
 	if faultCount == 0 {
