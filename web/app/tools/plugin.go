@@ -187,9 +187,9 @@ func (d *EngineDialog) forgetSearch(s *player.Side) { d.searchedDigests[s.Number
 func (d *EngineDialog) askForFile(refused frame.Refused, request player.Request) {
 	openRun := d.ws.ReopenFunc(refused.Script) // before Dispatch, which forgets the pending link and the goal
 	needed := d.Needed
-	request.Dispatch(refused)  // the page gives up this run, and returns to the one that it has stored
+	request.Dispatch(refused)  // the page gives up this run, and returns to the previous one
 	d.ws.Player.ClearNotices() // the dialog replaces them
-	if needed == nil {         // otherwise that stored run lacks a file too, and the dialog keeps asking for the first one
+	if needed == nil {         // otherwise that run lacks a file too, and the dialog keeps asking for the first one
 		digest := scenario.FileDigestOf(refused.Script)
 		needed = &NeededFile{Digest: digest, Script: refused.Script, RunEnd: refused.Until, OpenRun: openRun}
 	}
