@@ -228,3 +228,14 @@ func IsHandling(n *trace.Node, client *trace.ClientState) bool {
 	wasLostInCrash := client.EarlierAttempts == 0 && client.InvokedAt < n.UpOrDownSince
 	return client.HasRequest && client.AskedNode == n.ID && !wasLostInCrash
 }
+
+// LastResponder returns the node that last responded to a client among the first eventCount events, or None. It searches
+// the trace, so it is not meant for each frame.
+func (run *Run) LastResponder(eventCount int) consensus.NodeID {
+	for i := eventCount - 1; i >= 0; i-- {
+		if e := run.Event(i); e.Kind == trace.Response && e.Peer.IsNode() {
+			return e.Peer
+		}
+	}
+	return consensus.None
+}

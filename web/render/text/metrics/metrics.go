@@ -53,7 +53,7 @@ type Metrics struct {
 	view.AbsentCounts
 	GhostWrites int // writes without a response that took effect after a new leader had served a read without them
 
-	LastFault             view.Fault
+	LastFault             availability.Fault
 	availability.Failover                    // the recovery from the last fault
 	DecisionAfter         consensus.Duration // from that fault until the next command of a client was decided
 
@@ -179,7 +179,7 @@ func recentMedians(decisions []view.Decision) (medianHops int, medianLatency con
 // fillFailover fills in the durations that begin with the last fault in the first eventCount events.
 func fillFailover(run *view.Run, metrics *Metrics, eventCount int) {
 	metrics.Failover = run.Index.Meter.Failover(eventCount)
-	metrics.LastFault = run.Index.Faults.After(eventCount)
+	metrics.LastFault = run.Index.Meter.LastFault(eventCount)
 	faults := run.Index.EventsByMark[view.MarkFault]
 	faultCount := view.CountBefore(faults, eventCount)
 	if faultCount == 0 {
