@@ -142,8 +142,9 @@ func (c *Classroom) NodeLabel() TabLabel {
 		return TabLabel{}
 	}
 
-	node := &run.Head().Nodes[id-1]
-	title := id.String() + " " + wording.NodeRole(run, run.Head(), node)
+	node := run.Head().Nodes[id-1]
+	node.Role = run.ShownRole(run.Len(), &node)
+	title := id.String() + " " + wording.NodeRole(run, run.Head(), &node)
 	shape := iconFollower
 	if term, _ := wording.TermLabel(run, node.Term); term != "" {
 		title += " · " + term

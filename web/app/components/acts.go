@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/sim/trace"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -253,11 +254,13 @@ func needsHint(p *page.Page) bool {
 
 // nextMoveHint suggests a restart if the visitor's first fault was a crash. Another fault could leave no majority.
 // After a split, an algorithm may have a suggestion of its own. A node that has restarted without the chosen value polls
-// for it too rarely to watch, so the hint says how to tell it. Where only a request shows a fault's effect, it suggests one.
+// for it too rarely to watch, so the hint says how to tell it, once no message is under way that may do so.
+// Where only a request shows a fault's effect, it suggests one.
 func nextMoveHint(p *page.Page) string {
 	if p.Requests.IsSingleDecision() && p.Requests.IsDecided() && !p.Traits().HidesRequests {
 		for _, id := range p.Requests.UninformedProposers().Members() {
-			if p.Side().Node(id).BootCount > 1 {
+			mayTellIt := func(f trace.Flight) bool { return f.To == id || f.From == id }
+			if p.Side().Node(id).BootCount > 1 && !slices.ContainsFunc(p.Side().State().Messages, mayTellIt) {
 				return texts.Get("acts.hint-learn", "node", id.String())
 			}
 		}

@@ -36,7 +36,7 @@ func (p *casPaxos) Observe(_ *view.Run, i int, e *trace.Event) {
 	}
 }
 
-func (p *casPaxos) HasStoppedAsking(at view.Cursor, n *trace.Node) bool {
+func (p *casPaxos) HasStoppedAsking(eventCount int, n *trace.Node) bool {
 	h := p.hasStopped[n.Term]
-	return h != nil && h.After(at.Events)
+	return h != nil && h.After(eventCount)
 }

@@ -47,7 +47,7 @@ type Presenter interface {
 	// Polls reports whether nodes repeat their requests until they succeed. The synopsis then has only the first attempt.
 	Polls() bool
 	// HasStoppedAsking reports whether a node whose role collects votes no longer asks for them.
-	HasStoppedAsking(at Cursor, n *trace.Node) bool
+	HasStoppedAsking(eventCount int, n *trace.Node) bool
 }
 
 // A Sending is a message at the moment when a node sends it.
@@ -142,7 +142,7 @@ func (DefaultModel) Vote(*Run, uint32) (consensus.NodeID, string) { return conse
 
 func (DefaultModel) Polls() bool { return false }
 
-func (DefaultModel) HasStoppedAsking(Cursor, *trace.Node) bool { return false }
+func (DefaultModel) HasStoppedAsking(int, *trace.Node) bool { return false }
 
 // Stages returns the pictures on offer for a run, which need not be open. See [Presenter].
 func Stages(run *Run) []scenario.Stage {

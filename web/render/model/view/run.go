@@ -46,6 +46,7 @@ type Run struct {
 	checkpointSpacing int            // the number of events between two checkpoints
 	cachedState       *trace.State   // what State returned last
 	cachedEventCount  int            // -1: cachedState is not valid
+	tracedRoles       []uint8        // of the nodes of cachedState, before ShownRole replaced them
 
 	Index         Index
 	responseCheck responseCheck
@@ -250,12 +251,20 @@ func (run *Run) CountEventsUntil(t consensus.Time) int {
 
 // State returns the state after the first n events. It is valid until the next call and must not
 // be changed. A step forward costs only the new events, a jump at most the distance between two
-// checkpoints.
+// checkpoints. Unlike in Head, each node has its [Run.ShownRole].
 func (run *Run) State(n int) *trace.State {
 	if run.headState == nil {
 		return trace.NewState(0, 0)
 	}
 	n = max(0, min(n, run.Len()))
+	if n == run.cachedEventCount {
+		return run.cachedState
+	}
+
+	for i, role := range run.tracedRoles {
+		run.cachedState.Nodes[i].Role = role
+	}
+
 	checkpoint := min(n/run.checkpointSpacing, len(run.checkpoints)-1)
 	if run.cachedEventCount > n || run.cachedEventCount < checkpoint*run.checkpointSpacing {
 		run.cachedState.Restore(run.checkpoints[checkpoint])
@@ -264,6 +273,13 @@ func (run *Run) State(n int) *trace.State {
 	for run.cachedEventCount < n {
 		run.cachedState.Apply(run.Event(run.cachedEventCount))
 		run.cachedEventCount++
+	}
+
+	run.tracedRoles = run.tracedRoles[:0]
+	for i := range run.cachedState.Nodes {
+		node := &run.cachedState.Nodes[i]
+		run.tracedRoles = append(run.tracedRoles, node.Role)
+		node.Role = run.ShownRole(n, node)
 	}
 	return run.cachedState
 }
