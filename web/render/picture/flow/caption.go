@@ -272,8 +272,14 @@ func (c *caption) addRemoval(run *view.Run, key string, entries sequence.Entries
 // addDecision makes a decision the title, unless the node only hears of it in passing.
 func (c *caption) addDecision(run *view.Run, s *sequence.Step) {
 	value := entriesText(run, s.Decided)
-	decision := run.Lang.Get("flow.decided", "value", value)
 	traits := shape.Of(run).Traits()
+	last := s.Decided.Last
+	isOldNoOp := s.Decided.Len == 1 && view.IsNoOp(last) && last.Term < s.Term
+	if isOldNoOp && !traits.HasPromises { // The same step may bring the new leader's no-op.
+		value = run.Lang.Get("round.of-term", "value", value, "termword", run.TermWord(), "term", run.TermText(last.Term))
+	}
+
+	decision := run.Lang.Get("flow.decided", "value", value)
 	showsSlots := traits.HasChoices && traits.HasPromises && !run.HidesSlots()
 	if showsSlots && s.Decided.Len == 1 {
 		decision = run.Lang.Get("flow.in-slot", "slot", strconv.Itoa(int(s.Decided.LastIndex)), "text", decision)

@@ -112,3 +112,26 @@ func TestAShortStoryKeepsAFaultThatLasts(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortStoryDropsNoPrepareSilently(t *testing.T) {
+	const script = "engine synod\nnodes 3\nclients 3\nseed 1\noption back-off-min 100ms\noption learn-interval 60s\n" +
+		"at 1ms request c1 via n1: propose 1 red\nat 15ms request c2 via n3: propose 1 blue\n" +
+		"at 56ms crash n3\nat 163ms crash n1\nat 510ms restart n1\nat 510ms restart n3\n"
+	var ls flow.Lines
+	s := sceneAt(t, script, 700*ms)
+	_, all := storyOf(t, &ls, s, 4000, 0)
+	for h := 100.; h < 600; h += 10 {
+		_, shown := storyOf(t, &ls, s, h, 0)
+		omitted := len(all) - len(shown)
+		if !slices.Equal(shown, all[omitted:]) {
+			t.Fatalf("height %v: there is a gap in %q", h, shown)
+		}
+
+		var l display.List
+		l.Begin()
+		ls.Draw(&l, 400, h, &s)
+		if got := textOf(l.Shapes()); strings.Contains(got, "ballots left out") != (omitted > 0) {
+			t.Fatalf("height %v: %d lines are missing from %s", h, omitted, got)
+		}
+	}
+}

@@ -330,3 +330,15 @@ func TestFeedKeepsWhatDecidesARun(t *testing.T) {
 		}
 	}
 }
+
+func TestLossesAtOneReceiverNameIt(t *testing.T) {
+	run := viewtest.Open(t, "engine synod\nnodes 3\nclients 2\nlatency 10ms jitter 0s\nat 0s crash n3\n"+
+		"at 1ms request c1 via n1: propose 1 red\nat 1ms request c2 via n1: propose 2 blue\n").Until(1000 * ms).Run
+	var said []string
+	for _, l := range narrate.Feed(run, run.CursorAfter(run.Len()), narrate.FeedQuery{LinesBefore: 100}) {
+		said = append(said, l.Text)
+	}
+	if got := strings.Join(said, "\n"); !strings.Contains(got, "are lost: N3 is down") || strings.Contains(got, "receivers") {
+		t.Errorf("got\n%s", got)
+	}
+}

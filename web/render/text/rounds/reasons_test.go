@@ -96,8 +96,8 @@ func TestAStalledWriteKeepsItsReasonAfterTheRepair(t *testing.T) {
 
 func TestAnAbandonedBallotKeepsItsReasonAfterTheRepair(t *testing.T) {
 	const script = "engine synod\nnodes 3\nclients 1\nfor 50ms\nat 1ms partition n1\nat 10ms request c1 via n1: propose 1 red\n"
-	expectLines(t, script+"at 30ms crash n1\n", "1 of 3 promise. N1 can’t reach a quorum")
-	expectLines(t, script+"at 29ms heal all\nat 30ms crash n1\n", "1 of 3 promise. N1 can’t reach a quorum")
+	expectLines(t, script+"at 30ms crash n1\n", "1 of 3 promises. N1 can’t reach a quorum")
+	expectLines(t, script+"at 29ms heal all\nat 30ms crash n1\n", "1 of 3 promises. N1 can’t reach a quorum")
 }
 
 func TestARepairInTimeForTheRepliesEndsTheLackOfAQuorum(t *testing.T) {

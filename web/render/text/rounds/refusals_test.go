@@ -173,3 +173,20 @@ func checkDuel(t *testing.T, lines []rounds.Line, ballots []string, causes map[r
 		}
 	}
 }
+
+func TestASummaryOfRequestsKeepsThePreparesOfADuel(t *testing.T) {
+	script := "engine synod\nnodes 3\nclients 2\nfor 1s\nlatency 10ms jitter 0s\n"
+	for slot := 1; slot <= 6; slot++ {
+		script += fmt.Sprintf("at %dms request c1 via n3: propose %d tea\n", 100*slot, slot)
+	}
+	run, _ := viewtest.Play(t, script+"at 602ms request c2 via n1: propose 6 milk\n")
+
+	var heads []string
+	for _, l := range linesAt(new(rounds.Story), run, run.Len()) {
+		heads = append(heads, l.Sentence.Head)
+	}
+	story := strings.Join(heads, "\n")
+	if !regexp.MustCompile(`more requests\n.*prepare \d+\.N3.*\n.*prepare \d+\.N1`).MatchString(story) {
+		t.Errorf("want both prepares after the summary in\n%s", story)
+	}
+}
