@@ -28,6 +28,7 @@ func TestExtendedInvitationNeedsNoScrolling(t *testing.T) {
 	seeInvitation := func(p *Page) {
 		t.Helper()
 		for _, part := range []string{"#room-code", "#room-qr", "#room-copy"} {
+			p.WaitFor(part) // the dialog is rendered a frame after the click
 			p.Wait(isUncovered(part))
 		}
 	}
