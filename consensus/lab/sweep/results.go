@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/internal/spreadsheet"
 )
 
 // Missing is the value of a run that has not been done.
@@ -67,9 +68,7 @@ func (r Results) CSV() string {
 // csvField returns the value of a setting as a CSV field. Such a value can come from a stranger's link, so a
 // spreadsheet must not take it for a formula.
 func csvField(text string) string {
-	if strings.ContainsAny(text[:1], "=+-@") {
-		text = "'" + text
-	}
+	text = spreadsheet.EscapeFormulas(text)
 	if strings.Contains(text, `"`) {
 		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 	}

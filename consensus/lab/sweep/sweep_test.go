@@ -190,6 +190,18 @@ func TestFiles(t *testing.T) {
 	}
 }
 
+func TestTheCSVHasNoFormula(t *testing.T) {
+	for value, want := range map[string]string{"a;=1337*3;": "a;'=1337*3;", "＝1": "'＝1", "a\t=1": "a =1", "a-b;c": "a-b;c"} {
+		r := sweep.NewResults(parse(t, "vary kind: "+value+", b\nseeds 1\nmeasure leaderless\nfor 400ms"))
+		if err := r.MeasureRun(0); err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(r.CSV(), "\n"+want+",1,") {
+			t.Errorf("no line of %q begins with %q", r.CSV(), want)
+		}
+	}
+}
+
 func FuzzSweep(f *testing.F) {
 	f.Add("vary a: 1, 2\ninput b: 1ms from 0s to 2ms\nmeasure tail to {b * (a + random)}\nregions 2 latency 1ms\nfor 9ms\nat 1ms crash leader")
 	f.Add("measure leaderless\npaper commit max 1\nuntil elected\nfor 1s\nat 0s add n6\nat 0s pause follower4 1ms")

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/web/render/export/spreadsheet"
+	"parley/internal/spreadsheet"
 	"parley/web/texts"
 )
 

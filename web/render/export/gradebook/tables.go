@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/web/render/export/spreadsheet"
+	"parley/internal/spreadsheet"
 )
 
 // Row is a row of a table, in plain text. The first row of a table is its header.
