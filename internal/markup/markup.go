@@ -5,6 +5,7 @@ package markup
 import (
 	"strconv"
 	"strings"
+	"unicode"
 )
 
 // Escape makes a text safe as the content of an element, or between the double quotes of an attribute. The result cannot form
@@ -27,8 +28,8 @@ func Escape(text string) string {
 			b.WriteString("&#123;&#8288;")
 		case c == '"', c == '{', c == '}', c == '\n', c == '\u2028', c == '\u2029': // the last two end a line in JavaScript
 			b.WriteString("&#" + strconv.Itoa(int(c)) + ";")
-		case c < ' ', c == 0xfffe, c == 0xffff:
-			b.WriteByte(' ') // not allowed in XML
+		case unicode.IsControl(c), c == 0xfffe, c == 0xffff:
+			b.WriteByte(' ') // XML forbids most of these, and a terminal obeys the others
 		default:
 			b.WriteRune(c)
 		}
@@ -40,20 +41,3 @@ func Escape(text string) string {
 func mayOpenTag(rest string) bool {
 	return rest == "" || strings.ContainsAny(rest[:1], "{%#")
 }
-
-// EscapePasted is like Escape, for text that an author pastes into the source of an article. There it also passes through
-// Markdown, which MkDocs applies even inside an attribute.
-func EscapePasted(s string) string {
-	var b strings.Builder
-	for _, c := range autolinkEscaper.Replace(Escape(s)) {
-		if strings.ContainsRune("[]`\\*_~|$", c) {
-			b.WriteString("&#" + strconv.Itoa(int(c)) + ";")
-		} else {
-			b.WriteRune(c)
-		}
-	}
-	return b.String()
-}
-
-// autolinkEscaper keeps Markdown from turning an address in a text into a link.
-var autolinkEscaper = strings.NewReplacer("://", "&#58;//", "www.", "www&#46;", "@", "&#64;")

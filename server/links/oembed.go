@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/consensus/sim/replay"
+	"parley/internal/markup"
 	"parley/internal/phrase"
 	"parley/server/internal/respond"
 	"parley/server/picture/poster"
@@ -115,9 +116,10 @@ type embedding struct {
 	pagePath, thumbnailPath string
 }
 
-// toRichResponse returns the oEmbed answer with an iframe of this size in CSS pixels.
+// toRichResponse returns the oEmbed answer with an iframe of this size in CSS pixels. Some site generators put that
+// iframe into the source of an article.
 func (e *embedding) toRichResponse(origin, title string, width, height int) richResponse {
-	iframe := respond.Tag("iframe", "src", origin+e.pagePath, "title", title,
+	iframe := respond.Tag("iframe", "src", origin+e.pagePath, "title", markup.Inert(title),
 		"width", strconv.Itoa(width), "height", strconv.Itoa(height), "loading", "lazy", "style", "border:0;max-width:100%")
 	return richResponse{
 		Version: "1.0", Type: "rich", Title: title,

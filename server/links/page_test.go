@@ -67,6 +67,9 @@ func TestHostileTitle(t *testing.T) {
 	if _, body := ask(h, "GET", "/s/"+id, ""); !strings.Contains(body, "&lt;script&gt;alert(1)") {
 		t.Errorf("the title is not there:\n%s", body)
 	}
+	if _, body := ask(h, "GET", "/oembed?url="+url.QueryEscape("https://parley.example/s/"+id), ""); !strings.Contains(body, "＜script＞alert(1)") {
+		t.Errorf("the title of the iframe has no look-alikes:\n%s", body)
+	}
 }
 
 // TestPagesWithoutSlots checks that a page that cannot be filled is noticed at the start.

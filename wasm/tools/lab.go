@@ -11,6 +11,7 @@ import (
 	"parley/consensus/lab/practice/problem"
 	"parley/web/app/components/board"
 	"parley/web/render/export/gradebook"
+	"parley/web/render/export/snippet"
 	"parley/web/texts"
 )
 
@@ -21,6 +22,8 @@ type object = map[string]any
 func answerLab(args []js.Value) any {
 	answer := answerSweep
 	switch args[0].Get("do").String() {
+	case "embed":
+		answer = embedExperiment
 	case "assign":
 		answer = assignHomework
 	case "preview":
@@ -35,6 +38,15 @@ func answerLab(args []js.Value) any {
 		return object{"error": texts.Error(err)}
 	}
 	return result
+}
+
+// embedExperiment answers {site, figure, picture, description, width, height}.
+func embedExperiment(request js.Value) (object, error) {
+	figure := snippet.Figure{
+		Site: request.Get("site").String(), Title: request.Get("description").String(),
+		Address: request.Get("figure").String(), Picture: request.Get("picture").String(),
+	}
+	return object{"snippet": figure.PlotSnippet(request.Get("width").Int(), request.Get("height").Int())}, nil
 }
 
 // assignHomework answers {site, title, kinds, count, seed, own}.

@@ -191,7 +191,7 @@ async function save() {
     }
     const file = await answer.text();
     const html = /<!--.*\n(.*)\n-->/.exec(file)[1];
-    const name = /href='(.*?)'/.exec(html)[1];
+    const name = /&lt;a href='(.*?)'/.exec(html)[1];
     outside.save(name, "text/html", file);
     edit(`saved ${address}`, html);
 }

@@ -26,7 +26,7 @@ const coverTemplate = `<style>a{position:fixed;inset:0;font:14px system-ui}` +
 // embedHTML returns one line of HTML that shows the figure in an article. The figure's file must be in the folder of the
 // article. It is loaded only after a click.
 func (f *Figure) embedHTML(fileName string) string {
-	title := strings.ReplaceAll(markup.EscapePasted(f.Title), "'", "&#39;") // draft.js takes the first href='…' for the file's name
+	title := markup.EscapePasted(f.Title)
 	pictures := base64.StdEncoding.EncodeToString(compress(slices.Concat(f.Narrow.SVG, f.Wide.SVG)))
 	placeholders := strings.NewReplacer("{file}", snippet.EscapeParameter(fileName), "{title}", title, "{pictures}", pictures)
 	coverHTML := placeholders.Replace(coverTemplate)

@@ -6,6 +6,7 @@ package export
 import (
 	"errors"
 	"strings"
+	"unicode"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
@@ -71,8 +72,7 @@ func Journal(run *view.Run, script string, until consensus.Time) []byte {
 // oneLine replaces line breaks and other control characters with spaces.
 func oneLine(text string) string {
 	return strings.Map(func(c rune) rune {
-		const asciiDelete = 0x7f
-		if c < ' ' || c == asciiDelete {
+		if unicode.IsControl(c) {
 			return ' '
 		}
 		return c

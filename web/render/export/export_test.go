@@ -173,8 +173,10 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 // Control characters of a command stay in one line.
 func TestNothingBreaksALine(t *testing.T) {
 	run, _, _, _ := run(t, faultyRun, 60*ms)
-	for i, c := range export.Mermaid(run, export.Range{Until: 60 * ms}, annotations) {
-		if c < ' ' && c != '\n' {
+	annotations := annotations
+	annotations.Title = "a\x1b\x7f\u0080\u009b\u009fb"
+	for i, c := range string(export.Mermaid(run, export.Range{Until: 60 * ms}, annotations)) {
+		if c < ' ' && c != '\n' || c >= 0x7f && c <= 0x9f {
 			t.Errorf("the diagram has the character %q at %d", c, i)
 		}
 	}

@@ -191,8 +191,9 @@ export class Experiment {
             {code} = await ask({do: "open", text});
         const changed = text !== this.script.defaultValue;
         changed && (await this.saveSVG());
-        const picture = changed ? `${name}.svg` : new URL(`${address}.svg`, location);
-        this.#offer(changed ? "changed" : "embed", snippetOf(svg, picture, new URL(`${figure}#${code}`, location)));
+        const picture = changed ? `${name}.svg` : new URL(`${address}.svg`, location).href;
+        const snippet = await snippetOf(svg, picture, new URL(`${figure}#${code}`, location).href);
+        this.#offer(changed ? "changed" : "embed", snippet);
     }
 
     // offer shows a text to copy, with the explanation of that name.

@@ -1,5 +1,6 @@
 // What a reader can take away from an experiment.
 import {inSite} from "../shared/site.js";
+import {ask} from "../shared/workers.js";
 
 // fetchText returns the content of a file of the site.
 export async function fetchText(url) {
@@ -29,11 +30,16 @@ export async function pngOf(svg, scheme) {
 }
 
 // snippetOf returns the HTML that puts an experiment into an article. It shows picture until the reader starts it.
-export function snippetOf(svg, picture, figure) {
-    // The values are copied from the source, because parsing them would undo the escaping of template tags.
-    const [alt, width, height] = ["aria-label", "width", "height"].map((name) => svg.match(` ${name}="(.*?)"`)[1]);
-    return `<script src="${inSite("/embed.js")}" defer></script>
-<parley-play src="${figure}">
-  <img src="${picture}" alt="${alt}" width="${width}" height="${height}" />
-</parley-play>`;
+export async function snippetOf(svg, picture, figure) {
+    const plot = new DOMParser().parseFromString(svg, "image/svg+xml").documentElement;
+    const {snippet} = await ask({
+        do: "embed",
+        site: inSite("/").slice(0, -1),
+        figure,
+        picture,
+        description: plot.getAttribute("aria-label"),
+        width: Number(plot.getAttribute("width")),
+        height: Number(plot.getAttribute("height")),
+    });
+    return snippet;
 }

@@ -103,12 +103,11 @@ func (p *picture) captionText(k kind) string {
 	return caption
 }
 
-// svgDocument returns an svg element with everything that was drawn. description is for screen readers. The page copies
-// it into the snippet of an experiment as it stands.
+// svgDocument returns an svg element with everything that was drawn. description is for screen readers.
 func (p *picture) svgDocument(description string) string {
 	w, h := pixels(p.width), pixels(float64(int(p.y)))
 	return `<svg xmlns="http://www.w3.org/2000/svg" class="plot" width="` + w + `" height="` + h +
-		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + markup.EscapePasted(description) +
+		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + markup.Escape(description) +
 		`" font-family="system-ui, 'Noto Sans CJK SC', sans-serif" font-size="` + pixels(fontSize) +
 		`" fill="currentColor" style="color-scheme:light dark"><rect width="100%" height="100%" fill="currentColor"` +
 		backgroundColor.attributes() + `/><g` + textColor.attributes() + ">" + p.Builder.String() + "</g></svg>\n"

@@ -1,15 +1,16 @@
 package plot
 
 import (
+	"html"
 	"regexp"
-	"strings"
 	"testing"
 )
 
-func TestTheDescriptionCanBePastedIntoMarkdown(t *testing.T) {
-	svg := new(picture).svgDocument("[z](/onload=alert(1)//) {{ 7*7 }} `a`")
-	label := regexp.MustCompile(` aria-label="(.*?)"`).FindStringSubmatch(svg)[1]
-	if strings.ContainsAny(label, "[]{}*`") {
-		t.Errorf("the label is %s", label)
+func TestTheDescriptionKeepsTheAuthorsText(t *testing.T) {
+	const description = `"{N1, N2}" < 3`
+	svg := new(picture).svgDocument(description)
+	label := regexp.MustCompile(` aria-label="([^{<]*?)"`).FindStringSubmatch(svg)
+	if label == nil || html.UnescapeString(label[1]) != description {
+		t.Errorf("the plot is %s", svg)
 	}
 }
