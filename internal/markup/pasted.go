@@ -1,16 +1,17 @@
 package markup
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 )
 
-// EscapePasted prepares prose, such as a title or a caption, for the source of an article. It applies [Inert] and [Escape], and
-// also escapes Markdown, which MkDocs applies even inside an attribute.
+// EscapePasted prepares prose, such as a title or a caption, for the source of an article. It puts look-alikes in the place of
+// what could be code, applies [Escape], and escapes Markdown, which MkDocs applies even inside an attribute.
 func EscapePasted(prose string) string {
 	var b strings.Builder
-	for _, c := range autolinkEscaper.Replace(Escape(Inert(prose))) {
+	for _, c := range autolinkEscaper.Replace(Escape(inert(prose))) {
 		if strings.ContainsRune("[]`\\*_~|$", c) {
 			b.WriteString("&#" + strconv.Itoa(int(c)) + ";")
 		} else {
@@ -23,24 +24,29 @@ func EscapePasted(prose string) string {
 // autolinkEscaper keeps Markdown from turning an address in a text into a link.
 var autolinkEscaper = strings.NewReplacer("://", "&#58;//", "www.", "www&#46;", "@", "&#64;")
 
-// Inert returns prose as one line of plain text that reads the same, but has no ASCII brace, angle bracket or double quote,
+// inert returns prose as one line of plain text that reads the same, but has no ASCII brace, angle bracket or double quote,
 // and no entity. Encoding these characters would not do: each site generator decodes entities at a moment of its own, and
 // some do so before they look for code.
-func Inert(prose string) string {
+func inert(prose string) string {
 	text := []rune(strings.Map(lookAlike, prose))
-	isBlank := func(i int) bool { return i < 0 || i >= len(text) || unicode.IsSpace(text[i]) }
+	padded := slices.Concat([]rune{' '}, text, []rune{' '})
 
 	var b strings.Builder
 	isQuoted := false
 	for i, c := range text {
+		previous, next := padded[i], padded[i+2]
 		switch {
-		case c == '&' && !isBlank(i+1):
+		case c == '_' && next == '_':
+			b.WriteString("_\u2060") // bundlers look for placeholders that begin with two
+		case c == '&' && next != ' ':
 			b.WriteString("&\u2060") // no entity begins with a word joiner
 		case c == '"':
 			// A quote faces its word. Where spaces give no clue, as in Chinese, quotes alternate.
+			mayOpen := strings.ContainsRune(" ([", previous)
+			mayClose := strings.ContainsRune(" )],.;:!?", next)
 			isQuoted = !isQuoted
-			if isBlank(i-1) != isBlank(i+1) {
-				isQuoted = isBlank(i - 1)
+			if mayOpen != mayClose {
+				isQuoted = mayOpen
 			}
 			if isQuoted {
 				b.WriteRune('“')

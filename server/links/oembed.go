@@ -2,6 +2,7 @@ package links
 
 import (
 	"math"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -119,12 +120,12 @@ type embedding struct {
 // toRichResponse returns the oEmbed answer with an iframe of this size in CSS pixels. Some site generators put that
 // iframe into the source of an article.
 func (e *embedding) toRichResponse(origin, title string, width, height int) richResponse {
-	iframe := respond.Tag("iframe", "src", origin+e.pagePath, "title", markup.Inert(title),
-		"width", strconv.Itoa(width), "height", strconv.Itoa(height), "loading", "lazy", "style", "border:0;max-width:100%")
+	iframe := fmt.Sprintf(`<iframe src="%s" title="%s" width="%d" height="%d" loading="lazy" style="border:0;max-width:100%%"></iframe>`,
+		markup.Escape(origin+e.pagePath), markup.EscapePasted(title), width, height)
 	return richResponse{
 		Version: "1.0", Type: "rich", Title: title,
 		ProviderName: "Parley", ProviderURL: origin + "/", CacheAge: oembedCacheSeconds,
-		HTML: strings.TrimSpace(iframe) + "</iframe>", Width: width, Height: height,
+		HTML: iframe, Width: width, Height: height,
 		ThumbnailURL: origin + e.thumbnailPath, ThumbnailWidth: poster.Width, ThumbnailHeight: poster.Height,
 	}
 }

@@ -46,7 +46,7 @@ func TestHeaders(t *testing.T) {
 // TestHostileTitle shows that what a stranger wrote is text wherever it is shown.
 func TestHostileTitle(t *testing.T) {
 	h := mounted(t, testConfig())
-	const title = `"><script>alert(1)</script><img src=x onerror='alert(2)'>&lt;`
+	const title = `[a]"><script>alert(1)</script><img src=x onerror='alert(2)'>&lt;`
 	id := keepRun(t, h, "run "+title)
 	for _, path := range []string{
 		"/s/" + id, "/s/" + id + ".json", "/embed?s=" + id,
@@ -67,8 +67,8 @@ func TestHostileTitle(t *testing.T) {
 	if _, body := ask(h, "GET", "/s/"+id, ""); !strings.Contains(body, "&lt;script&gt;alert(1)") {
 		t.Errorf("the title is not there:\n%s", body)
 	}
-	if _, body := ask(h, "GET", "/oembed?url="+url.QueryEscape("https://parley.example/s/"+id), ""); !strings.Contains(body, "＜script＞alert(1)") {
-		t.Errorf("the title of the iframe has no look-alikes:\n%s", body)
+	if _, body := ask(h, "GET", "/oembed?url="+url.QueryEscape("https://parley.example/s/"+id), ""); !strings.Contains(body, "#93;“＞＜script＞alert(1)") {
+		t.Errorf("the title of the iframe is not fit to be pasted:\n%s", body)
 	}
 }
 
