@@ -18,7 +18,7 @@ func TestExtendedRoomDoor(t *testing.T) {
 	anna.Go("/")
 	anna.Wait(ready)
 	// The page shows a code only if other devices can reach the server.
-	Eval[bool](anna, `(parley.outside.sites = async (own, done) => done(await own), true)`)
+	Eval[bool](anna, `(parley.outside.sites = async (done) => done(await parley.outside.serverURL(), true), true)`)
 	room := anna.createRoom(s)
 	ben := join(t, s, room, "Ben", "watch")
 	anna.Click(`#members [data-act="remove"]`)

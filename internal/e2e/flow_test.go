@@ -45,7 +45,7 @@ func TestExtendedDuelInTheFlow(t *testing.T) {
 	steps := ByTest("flow-steps")
 	step := `document.querySelector(` + quote(steps) + `)?.getAttribute("aria-valuetext")`
 	last, headline := Eval[string](p, step), p.Text("#headline")
-	Eval[bool](p, `(parley.outside.sites = async (own, done) => done(await own), true)`) // as if others could reach the server
+	Eval[bool](p, `(parley.outside.sites = async (done) => done(await parley.outside.serverURL(), true), true)`) // as if others could reach the server
 	p.share()
 	p.WaitFor("#share-link")
 	link := p.value("#share-link")

@@ -56,7 +56,7 @@ func sendable(t *testing.T) *Page {
 		t.Errorf("before it was shared, the run has the address %s", at)
 	}
 	// The server listens on this computer only. The page is told that others reach it.
-	Eval[bool](p, `(parley.outside.sites = async (own, done) => done(await own), true)`)
+	Eval[bool](p, `(parley.outside.sites = async (done) => done(await parley.outside.serverURL(), true), true)`)
 	p.share()
 	p.WaitFor("#share-link")
 	return p

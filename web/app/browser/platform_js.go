@@ -23,6 +23,9 @@ func (b *browser) connectOutside() {
 	script := js.Global().Get("parley").Get("outside")
 	b.outside = &outside{script, b, strings.TrimSuffix(b.document.Get("baseURI").String(), "/"), script.Call("serverURL").String()}
 	b.page.SetPlatform(b.outside)
+
+	// Whoever restarts the server does so in another window.
+	js.Global().Call("addEventListener", "focus", callback.Func(func([]js.Value) { b.page.Share.FollowServer() }))
 }
 
 func (o *outside) Site() string   { return o.site }
@@ -77,8 +80,8 @@ func onRoomCreated(done func(classroom.CreatedRoom)) func([]js.Value) {
 	}
 }
 
-func (o *outside) FetchSites(done func(sites []string)) {
-	o.callAsync("sites", func(args []js.Value) { done(strings.Fields(args[0].String())) }, o.Site())
+func (o *outside) FetchSites(done func(sites []string, ok bool)) {
+	o.callAsync("sites", func(args []js.Value) { done(strings.Fields(args[0].String()), args[1].Bool()) })
 }
 
 func (o *outside) FetchLesson(name string, done func(files, why string)) {
@@ -103,6 +106,8 @@ func (o *outside) ReserveTab(title string) func(address string) {
 	}
 	return func(address string) { navigate.Invoke(address) }
 }
+
+func (o *outside) ExplainInReservedTab(text string) { o.Call("explainInReserved", text) }
 
 func (o *outside) ChooseFile() { o.Call("chooseFile") }
 func (o *outside) ExportFile(frames [][]byte, request share.ExportRequest, done func(why string)) {

@@ -25,6 +25,8 @@ type Platform interface {
 	// ReserveTab opens a tab that shows a title and a progress bar until its address is known. navigate loads an address of
 	// this site in it, or closes it if the address is "". navigate is nil if the browser has blocked the tab.
 	ReserveTab(title string) (navigate func(address string))
+	// ExplainInReservedTab shows a text below the progress bar of that tab, while it waits for its address.
+	ExplainInReservedTab(text string)
 }
 
 // Classroom takes a workspace into and out of live rooms.

@@ -58,10 +58,18 @@ func (d *Dialog) show() {
 	if r := d.class.Room(); r != nil && r.HasStatus() {
 		d.Name.Text = r.NameOf(r.MyNumber)
 	}
+	d.askServer()
+}
+
+// askServer fetches what the dialog shows of the server, if it is open.
+func (d *Dialog) askServer() {
+	if !d.Open {
+		return
+	}
 	if d.class.Room() != nil {
 		d.class.fetchLessonTitles()
 	}
-	w.Share.FindSites(func() {})
+	d.ws.Share.FindSites(func() {})
 }
 
 // Toggle opens the dialog, or closes it. A visitor who closes it before joining

@@ -360,14 +360,16 @@ func (c *Classroom) RunTitle(english string) string {
 	return texts.Say(english)
 }
 
-// fetchLessonTitles fetches the titles of the lessons, unless the page has them already.
+// fetchLessonTitles fetches the titles of the lessons, which depend on the server's flag -content. If that fails, the
+// known titles stay.
 func (c *Classroom) fetchLessonTitles() {
-	if c.Platform == nil || c.Lessons != nil {
+	if c.Platform == nil {
 		return
 	}
-	c.Lessons = []lesson.Listed{}
 	c.Platform.FetchLesson(lesson.ListName, func(text, _ string) {
-		c.Lessons = lesson.ParseList(text) // after a failure it is nil, so the next call tries again
+		if text != "" {
+			c.Lessons = lesson.ParseList(text)
+		}
 	})
 }
 

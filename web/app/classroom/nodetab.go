@@ -85,6 +85,7 @@ func (c *Classroom) beginHandover(roomID string, restarts bool, ready func(ok bo
 	}
 	shown := w.ShownVersion()
 	h := &live.Handover{Script: shown.Scripts[0], At: shown.Goal.Cursor, Speed: w.Player.Speed, Ready: ready}
+	h.OnDelay = c.Platform.ExplainInReservedTab
 	h.OnRefusal = func(why string) {
 		c.returnToPlayground(shown, nil)
 		w.Player.Fail(why)

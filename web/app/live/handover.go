@@ -17,6 +17,8 @@ type Handover struct {
 	Speed  playback.Speed
 	// Ready is called once: with true when the new tab can join, or with false if the handover has failed.
 	Ready func(ok bool)
+	// OnDelay gets the reason why the new tab has to keep waiting.
+	OnDelay func(why string)
 	// OnRefusal gets the reason why the room cannot continue the run.
 	OnRefusal func(why string)
 

@@ -223,7 +223,7 @@ func TestSharingUsesTheServersAddress(t *testing.T) {
 			t.Errorf("others get %q, with the warning %q", address, p.Share.WhyUnreachable())
 		}
 	}
-	out.Sites, p.Share.Sites = []string{}, nil
+	out.Sites = []string{}
 	p.Acted(p.ToggleShare)
 	if !strings.HasPrefix(p.Share.WhyUnreachable(), "Others cannot open") {
 		t.Error("nothing says that only this computer can open the link")

@@ -123,7 +123,7 @@ func (w *window) CopyQRCode(text string, done func(bool)) { w.Copy(text, done) }
 func (w *window) Shorten(_ string, done func(id, why string)) {
 	w.invariants.add(func() { done("abcdefghijk", "") })
 }
-func (w *window) FetchSites(done func([]string)) {
+func (w *window) FetchSites(done func([]string, bool)) {
 	w.invariants.add(func() { w.Platform.FetchSites(done) })
 }
 func (w *window) FetchLesson(name string, done func(files, why string)) {

@@ -19,8 +19,9 @@ type Platform interface {
 	// Server returns the base URL of the server that has rooms and short links. That is Site, unless the site is a static
 	// copy. Then it is the URL of a relay, or "" if there is none.
 	Server() string
-	// FetchSites asks the server for its addresses that other devices reach, the best one first.
-	FetchSites(done func(sites []string))
+	// FetchSites asks the server for its addresses that other devices reach, the best one first. ok is false if it
+	// does not answer.
+	FetchSites(done func(sites []string, ok bool))
 	// ShowAddress puts an address, "#…" or "r/…", in the browser's address bar. If replace is true, it replaces the current
 	// entry of the history. Otherwise it adds an entry, so Back returns to the current one.
 	ShowAddress(address string, replace bool)
@@ -100,9 +101,7 @@ func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
 	s.Lesson = nil
 	s.HasLink = false
 	s.TitleField = forms.Field{Text: texts.Say(s.Title)}
-	if s.Platform != nil && s.HasServer() {
-		s.Platform.AskShortLinks(func(refused bool) { s.linksRefused = refused })
-	}
+	s.askShortLinks()
 	s.FindSites(func() {
 		if s.IsOpen { // otherwise the run may have changed, and the address bar would get a link that ends too early
 			s.makeLink(until, isOwnRun, firstLink)

@@ -22,12 +22,12 @@ type browser struct {
 	noClipboard bool
 }
 
-func (b *browser) Send(frame.Frame) uint32        { b.requests++; return b.requests }
-func (b *browser) Site() string                   { return "https://parley.example" }
-func (b *browser) Server() string                 { return b.Site() }
-func (b *browser) FetchSites(done func([]string)) { done(nil) }
-func (b *browser) Store(_, _ string)              {}
-func (b *browser) Load(string) string             { return "" }
+func (b *browser) Send(frame.Frame) uint32              { b.requests++; return b.requests }
+func (b *browser) Site() string                         { return "https://parley.example" }
+func (b *browser) Server() string                       { return b.Site() }
+func (b *browser) FetchSites(done func([]string, bool)) { done(nil, true) }
+func (b *browser) Store(_, _ string)                    {}
+func (b *browser) Load(string) string                   { return "" }
 
 func (b *browser) AskShortLinks(func(bool)) {}
 

@@ -11,6 +11,8 @@ export function reserveTab(title) {
     const page = tab.document,
         create = (tag, properties) => Object.assign(page.createElement(tag), properties);
     const bar = create("progress", {ariaLabel: title});
+    const explanation = create("p", {role: "alert"});
+    Object.assign(explanation.style, {maxWidth: "32em", margin: "1em auto", lineHeight: 1.5});
     const {color, backgroundColor, fontFamily, colorScheme} = getComputedStyle(document.body);
     page.title = title;
     page.documentElement.lang = document.documentElement.lang;
@@ -23,7 +25,7 @@ export function reserveTab(title) {
         margin: "32vh 16px 0",
         textAlign: "center",
     });
-    page.body.append(create("h3", {textContent: title}), bar);
+    page.body.append(create("h3", {textContent: title}), bar, explanation);
 
     const close = () => tab.close();
     addEventListener("pagehide", close); // nobody else would give it an address
@@ -31,6 +33,11 @@ export function reserveTab(title) {
         showProgress(fraction) {
             if (!tab.closed) {
                 bar.value = fraction;
+            }
+        },
+        explain(text) {
+            if (!tab.closed && explanation.textContent !== text) {
+                explanation.textContent = text;
             }
         },
         // navigate loads an address of this site, or closes the tab if the address is "".

@@ -36,7 +36,7 @@ type Platform struct {
 	Sites   []string // at which other devices reach the server; nil: that of the page
 	Slow    bool     // a lesson arrives only when the test calls its entry in fetches
 	Fetches []func()
-	Offline bool // no lesson can be loaded
+	Offline bool // neither a lesson nor Sites can be fetched
 }
 
 func (o *Platform) ChooseFile() {}
@@ -52,11 +52,15 @@ func (o *Platform) OpenFigureEditor(frames [][]byte, site, code, example string,
 	o.Draft.frames, o.Draft.Site, o.Draft.code, o.Draft.example = frames, site, code, example
 }
 
-func (o *Platform) FetchSites(done func(sites []string)) {
+func (o *Platform) FetchSites(done func(sites []string, ok bool)) {
+	if o.Offline {
+		done(nil, false)
+		return
+	}
 	if o.Sites == nil {
 		o.Sites = []string{o.Site()}
 	}
-	done(o.Sites)
+	done(o.Sites, true)
 }
 
 func (o *Platform) FetchLesson(name string, done func(files, why string)) {
@@ -109,6 +113,8 @@ func (o *Platform) ReserveTab(string) func(string) {
 	o.Opened = append(o.Opened, "about:blank")
 	return func(address string) { o.Opened[len(o.Opened)-1] = address }
 }
+
+func (o *Platform) ExplainInReservedTab(string) {}
 
 func (o *Platform) Reload()           { o.Reloads++ }
 func (o *Platform) ToggleFullScreen() { o.FullScreen = !o.FullScreen }
