@@ -25,6 +25,14 @@ func TestExtendedExperiments(t *testing.T) {
 	p.Click(`[data-action="saveCSV"]`)
 	p.Wait(`saved[3] === saved[2]`)
 
+	// The snippet has look-alikes, and the saved picture has the title itself.
+	p.Wait(`document.querySelector("textarea[data-part]").value = "title Is 1 < 2?\nseeds 1\nmeasure leaderless\nfor 400ms"`)
+	p.Click(`.controls [data-action="run"]`)
+	p.WaitText(`[data-part="count"]`, "1 / 1")
+	p.Click(`[data-action="embed"]`)
+	p.Wait(`/ alt="Is 1 ＜ 2[^"]*" width="[1-9]\d+" height="[1-9]\d+"/.test(document.querySelector(".offer textarea").value)`)
+	p.Wait(`saved.at(-1).includes('aria-label="Is 1 &lt; 2?')`)
+
 	p.Wait(`document.querySelector("textarea[data-part]").value = "seeds 1000000\nmeasure leaderless from 1s\nuntil elected\nat 1s crash leader"`)
 	p.Click(`.controls [data-action="run"]`)
 	p.WaitText(`[data-part="count"]`, "/ 1000000")

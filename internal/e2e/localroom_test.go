@@ -206,13 +206,20 @@ func (p *Page) whileFrozen(do func()) {
 // openNodeTab clicks a button that opens a node in a new tab, and returns that tab once it runs the node.
 func (p *Page) openNodeTab(button, node string) *Page {
 	p.t.Helper()
+	tab := p.openTab(button)
+	tab.WaitText("#room-mine", "You are "+node)
+	return tab
+}
+
+// openTab clicks a button, and returns the tab that it opens.
+func (p *Page) openTab(button string) *Page {
+	p.t.Helper()
 	opened := chromedp.WaitNewTarget(p.Context, func(info *target.Info) bool { return info.Type == "page" })
 	p.Click(button)
 	select {
 	case id := <-opened:
 		tab := newPage(p.t, p.Server, p.Context, chromedp.WithTargetID(id))
 		tab.focus()
-		tab.WaitText("#room-mine", "You are "+node)
 		return tab
 	case <-time.After(patience):
 		p.t.Fatalf("%s has opened no tab", button)

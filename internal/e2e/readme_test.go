@@ -13,8 +13,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp/kb"
 
 	"parley/internal/tier"
 	"parley/web/render/export/slide"
@@ -47,6 +50,93 @@ func TestExtendedReadmeCommands(t *testing.T) {
 			t.Fatalf("parley %s: %v\n%s", command, err, output)
 		}
 	}
+}
+
+// TestExtendedReadmeInOrder takes the README's steps in one profile, each from the state that the earlier ones leave. The
+// restarted server gets its public address from -url, which the browser maps to loopback.
+func TestExtendedReadmeInOrder(t *testing.T) {
+	tier.Extended.Require(t)
+	data := t.TempDir()
+	s := serve(t, data)
+	site := strings.Replace(s.URL, "127.0.0.1", insecureHost, 1)
+
+	// The leader moves into a tab.
+	p := New(t, s)
+	p.Go("/")
+	p.elect()
+	leader := "N" + strconv.Itoa(p.attribute(leads, "data-node"))
+	p.Click("#room")
+	nodeTab := p.openNodeTab(`#rooming [data-act="node-tab"]`, leader)
+	nodeTab.Wait(`document.title.startsWith("` + leader + ` leader")`)
+	roleAndTerm := Eval[string](nodeTab, `document.title`)
+
+	// The open invitation follows the restart.
+	p.front()
+	p.Click("#room")
+	p.Click("#room-class")
+	p.WaitText("#room-unreachable", "-addr 0.0.0.0")
+	for _, tab := range []*Page{p, nodeTab} {
+		tab.Expect("WebSocket connection to")
+	}
+	s.stop(t)
+	serve(t, data, "-addr", strings.TrimPrefix(s.URL, "http://"), "-url", site)
+	p.Wait(`document.querySelector("#room-link").value.startsWith(` + quote(site) + `)`)
+	code := p.Text("#room-code")
+	p.Press(kb.Escape)
+	nodeTab.Wait(`document.title === ` + quote(roleAndTerm))
+
+	// Two phones join together.
+	var phones []*Page
+	for _, name := range []string{"Ben", "Cleo"} {
+		phone := openInsecure(t, &Server{URL: site}, "/join")
+		phone.Size(390, 664)
+		phone.Type(`input[name="code"]`, code+kb.Enter)
+		phone.Type("#room-name", name)
+		phones = append(phones, phone)
+	}
+	for _, phone := range phones {
+		phone.Click(`#rooming [data-act="join"]`)
+	}
+	for _, phone := range phones {
+		phone.Wait(`/^N\d follower/.test(document.title)`)
+	}
+	if mine := phones[0].Text("#room-mine"); mine == phones[1].Text("#room-mine") {
+		t.Errorf("both phones read %q", mine)
+	}
+	p.Click(`[data-act="request"]`)
+	p.Click("#tab-state")
+	p.Click("#page-clients")
+	p.Wait(writeAnswered(2))
+	if title := Eval[string](nodeTab, `document.title`); title != roleAndTerm {
+		t.Errorf("the leader's tab has gone from %q to %q", roleAndTerm, title)
+	}
+
+	// A shared link replays on another device.
+	p.share()
+	link, isPublic := strings.CutPrefix(p.value("#share-link"), site)
+	if !isPublic {
+		t.Fatalf("the link is %s", link)
+	}
+	phones[1].Leave()
+	nodeTab.Leave()
+	phones[0].Go(link)
+	phones[0].Wait(`document.querySelector("#origin")?.textContent.includes("Same as recorded")`)
+	phones[0].Leave()
+
+	// The README's figure still loads from localhost.
+	readme, err := os.ReadFile("README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	figure := regexp.MustCompile("(?s)```html\n(.*?)```").FindStringSubmatch(string(readme))[1]
+	p.visit(elsewhere(t, s, strings.NewReplacer("http://localhost:8080", s.URL, "<parley-play", `<parley-play id="a"`).Replace(figure)))
+	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
+	p.Wait(`document.getElementById("a").shadowRoot`)
+	p.send("a", `{type: "play"}`)
+	p.Wait(heard("a", "time") + `.some((moment) => moment.playing)`)
+
+	p.Go("/learn")
+	p.finishElectionLesson(func() {})
 }
 
 // readCommands returns the arguments of each parley command in the code blocks of a Markdown file.

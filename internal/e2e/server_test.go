@@ -149,6 +149,7 @@ func (s *Server) stop(t testing.TB) {
 	}
 	select {
 	case err := <-s.exited:
+		s.exited <- err // a test may stop it before the cleanup does
 		var exit *exec.ExitError
 		if errors.As(err, &exit) && exit.ExitCode() < 0 {
 			return // it was killed

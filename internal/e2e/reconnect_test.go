@@ -1,0 +1,49 @@
+package e2e
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"parley/internal/tier"
+)
+
+// Behind a proxy that forwards no WebSockets, the new tab says why it waits. It gets its node once the proxy is mended.
+func TestExtendedBlockedWebSockets(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: strings.TrimPrefix(Serve(t).URL, "http://")})
+	var isMended atomic.Bool
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !isMended.Load() {
+			r.Header.Del("Upgrade")
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(front.Close)
+
+	p := New(t, &Server{URL: front.URL})
+	p.Expect("WebSocket connection to")
+	p.Go("/")
+	p.elect()
+	p.Click("#room")
+	tab := p.openTab(`#rooming [data-act="node-tab"]`)
+	tab.WaitText(`[role="alert"]`, "Cannot open a WebSocket")
+
+	isMended.Store(true)
+	tab.WaitText("#room-mine", "You are N")
+}
+
+// Outside a room, nothing tells the page of a restart. It asks when the visitor returns to its window.
+func TestExtendedShareAfterARestart(t *testing.T) {
+	tier.Extended.Require(t)
+	p := sendable(t)
+	p.Server.stop(t)
+	serve(t, t.TempDir(), "-addr", strings.TrimPrefix(p.Server.URL, "http://"), "-url", "https://parley.example")
+	Eval[bool](p, `dispatchEvent(new Event("focus"))`)
+	p.Wait(`document.querySelector("#share-link").value.startsWith("https://parley.example/#")`)
+}
