@@ -41,7 +41,10 @@ func TestExtendedBlockedWebSockets(t *testing.T) {
 // Outside a room, nothing tells the page of a restart. It asks when the visitor returns to its window.
 func TestExtendedShareAfterARestart(t *testing.T) {
 	tier.Extended.Require(t)
-	p := sendable(t)
+	p := Open(t, "/")
+	p.elect()
+	p.share()
+
 	p.Server.stop(t)
 	serve(t, t.TempDir(), "-addr", strings.TrimPrefix(p.Server.URL, "http://"), "-url", "https://parley.example")
 	Eval[bool](p, `dispatchEvent(new Event("focus"))`)

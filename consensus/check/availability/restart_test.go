@@ -142,6 +142,12 @@ func TestWhichNodesAreRestartable(t *testing.T) {
 		"engine redis\nnodes 6":          3, // the Sentinels
 		"engine hdfs\nnodes 6":           2, // ZooKeeper and the standby
 		"engine gfs\nnodes 4\npace 5/s":  2, // the secondaries
+
+		"disk 50ms\n" + ledByN1 + "at 1900ms request c1 via n1: set x 1": 0, // the followers are writing
+		ledByN1 + "at 1999ms request c1 via n2: set x 1":                 3,
+		"engine tendermint\nnodes 4\nat 1999ms request c1: set x 1":      0,
+		"engine quorum\nnodes 5\nat 1s partition n1":                     4,
+		"engine hdfs\nnodes 6\nat 1s crash n6\nat 1s restart n6":         0,
 	} {
 		if got, _ := playAround(t, script, 2*consensus.Second); got.Len() != want {
 			t.Errorf("after %q, %v are restartable, want %d nodes", script, got, want)
