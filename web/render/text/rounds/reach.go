@@ -6,7 +6,7 @@ import (
 )
 
 // isQuorum reports whether some nodes are enough for a round.
-func (r *round) isQuorum(nodes consensus.NodeSet) bool {
+func (r *record) isQuorum(nodes consensus.NodeSet) bool {
 	if r.kind == Election {
 		return r.voters.CanElect(nodes)
 	}
