@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/web/app/player"
 	"parley/web/texts"
 )
 
@@ -54,4 +55,26 @@ func TestLatecomersLeaveTheRunAlone(t *testing.T) {
 			Expect(t, "the term and the leader", fmt.Sprint(run.Leader(run.Head())), leadership)
 		})
 	}
+}
+
+func TestALatecomerWaitsForTheElection(t *testing.T) {
+	j := beginJourney(t, "raft")
+	j.openNode()
+	j.browser.Close(j.browser.Tabs[1])
+	j.await("the crash", func(s *player.Side) bool { return s.Leader() == consensus.None })
+
+	phone := j.browser.Visit(t, "r/"+j.Classroom.Room().ID)
+	phone.Classroom.Dialog.Name.Edit("Ben")
+	phone.Acted(phone.Classroom.Dialog.Submit)
+	Contains(t, "the notices", phone.Notices(), texts.Get("room.late"))
+
+	room := phone.Classroom.Room()
+	j.await("the phone's node", func(s *player.Side) bool { return room.MyNode() != consensus.None && s.Leader() != consensus.None })
+	Expect(t, "it runs the leader", room.MyNode() == j.Side().Leader(), false)
+	Expect(t, "the notices", len(phone.Screen().Notices), 0)
+
+	// Whoever gives a node up does not get another.
+	phone.Acted(func() { room.AssignNode(room.MyNode(), "") })
+	j.browser.Wait(5 * second)
+	Expect(t, "its node", room.MyNode(), consensus.None)
 }
