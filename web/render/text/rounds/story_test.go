@@ -1,0 +1,56 @@
+package rounds_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/web/render/model/view/viewtest"
+	"parley/web/render/text/rounds"
+)
+
+// The stale reads of a leader that is cut off are summarized, until the verdict puts bands between them.
+func TestALateVerdictChangesTheVersion(t *testing.T) {
+	script := "option local-reads on\nat 10ms timeout n1\nat 100ms partition n1\nat 1s request c1 via n2: set x 1\n"
+	for i := range 8 {
+		script += fmt.Sprintf("at %dms request c1 via n1: get %c\n", 2000+50*i, "yyyyyxyy"[i])
+	}
+	world := viewtest.Open(t, script).Until(3 * consensus.Second)
+	run := world.Run
+
+	var s rounds.Story
+	byVersion := map[int][]rounds.Line{}
+	visitAll := func() (lines []rounds.Line) {
+		for moment := range run.Len() + 1 {
+			lines = linesAt(&s, run, moment)
+			if earlier, ok := byVersion[s.Version()]; ok && !slices.Equal(earlier, lines) {
+				t.Fatalf("version %d has stood for other lines than those at %d", s.Version(), moment)
+			}
+			byVersion[s.Version()] = lines
+		}
+		return lines
+	}
+
+	before := visitAll()
+	run.CheckResponses(world.World.MachineType())
+	if slices.Equal(visitAll(), before) {
+		t.Error("the verdict has regrouped nothing")
+	}
+}
+
+// Clients give up between the phases of a ballot that fails, so the last of them shares a line with its phase 2.
+func TestAReadThatWasGivenUpIsNoProposedValue(t *testing.T) {
+	script := "engine synod\nnodes 3\nclients 5\nfor 100ms\nlatency 10ms jitter 0ms\npatience 20ms\n" +
+		"at 1ms crash n3\nat 10ms request c1 via n1: propose 1 red\n"
+	for client := 2; client <= 5; client++ {
+		script += fmt.Sprintf("at 12ms request c%d via n3: get x\n", client)
+	}
+	run, _ := viewtest.Play(t, script+"at 45ms crash n2\nat 45ms crash n1")
+
+	lines := linesAt(new(rounds.Story), run, run.Len())
+	if got := lines[len(lines)-1].Sentence; got.Head != "accept 1.N1 · red" || !strings.Contains(got.Tail, "given up") {
+		t.Errorf("the last line is %q", got)
+	}
+}
