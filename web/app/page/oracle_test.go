@@ -241,10 +241,10 @@ var storyClaims = []claim{
 	says(`^(.+?):.* (?:not chosen|not committed|deleted, in conflict)`, func(s statement, m []string) bool {
 		return s.each(m[1], func(meant []*entry) bool { return !slices.ContainsFunc(meant, (*entry).isDecided) })
 	}),
-	says(`^(.+?):.* (already chosen|only later)`, func(s statement, m []string) bool {
+	says(`^(.+?):.* (already chosen|only later|chosen later)`, func(s statement, m []string) bool {
 		return s.each(m[1], func(meant []*entry) bool {
 			return slices.ContainsFunc(meant, func(e *entry) bool {
-				if m[2] == "only later" {
+				if m[2] != "already chosen" {
 					return e.decidedAt > s.line.First
 				}
 				return e.decidedAt <= s.line.Last

@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/rounds"
+	"parley/web/texts"
 )
 
 // The stale reads of a leader that is cut off are summarized, until the verdict puts bands between them.
@@ -42,15 +43,26 @@ func TestALateVerdictChangesTheVersion(t *testing.T) {
 
 // Clients give up between the phases of a ballot that fails, so the last of them shares a line with its phase 2.
 func TestAReadThatWasGivenUpIsNoProposedValue(t *testing.T) {
-	script := "engine synod\nnodes 3\nclients 5\nfor 100ms\nlatency 10ms jitter 0ms\npatience 20ms\n" +
-		"at 1ms crash n3\nat 10ms request c1 via n1: propose 1 red\n"
+	script := "engine synod\nnodes 3\nclients 5\nfor 300ms\nlatency 10ms jitter 0ms\n" +
+		"at 1ms crash n3\nat 10ms request c1 via n1: propose 1 red\nat 11ms patience 2ms\n"
 	for client := 2; client <= 5; client++ {
-		script += fmt.Sprintf("at 12ms request c%d via n3: get x\n", client)
+		script += fmt.Sprintf("at 36ms request c%d via n3: get x\n", client)
 	}
 	run, _ := viewtest.Play(t, script+"at 45ms crash n2\nat 45ms crash n1")
 
 	lines := linesAt(new(rounds.Story), run, run.Len())
 	if got := lines[len(lines)-1].Sentence; got.Head != "accept 1.N1 · red" || !strings.Contains(got.Tail, "given up") {
 		t.Errorf("the last line is %q", got)
+	}
+}
+
+func TestABriefLineKeepsTheBallotThatHasLost(t *testing.T) {
+	run := play(t, "synod-duelling")
+	for code, want := range map[string]string{"en": "accept 21.N5 · red: chosen later. N5 yields to 22.N1", "zh": "21.N5"} {
+		run.SetLanguage(texts.For(code))
+		lines := linesAt(new(rounds.Story), run, run.CountEventsUntil(400*consensus.Millisecond))
+		if got := lines[len(lines)-3].Brief.String(); !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
 	}
 }
