@@ -98,7 +98,8 @@ func Animate(s view.Scene, w, h float64, m Animation) ([]byte, error) {
 
 // motionStyle shows the moving picture in place of the still one, unless the reader prefers reduced motion. Programs that
 // cannot animate ignore the media query too, so they show the still picture instead of all frames at once.
-const motionStyle = "<style>.live{display:none}@media(prefers-reduced-motion:no-preference){.live{display:inline}.still{display:none}}</style>\n"
+// The moving picture is hidden by an attribute. If a rule hid it, svgo would delete it despite the media query.
+const motionStyle = "<style>@media(prefers-reduced-motion:no-preference){.live{display:inline}.still{display:none}}</style>\n"
 
 // animation writes an animated SVG in one theme, light or dark.
 type animation struct {
@@ -169,6 +170,8 @@ func (a *animation) printMovingGroup(sprites []sprite, flights []*flightTrack, g
 	a.text("<g class=\"live\"")
 	if a.options.PageControlled {
 		a.printTimeAttributes()
+	} else {
+		a.text(` display="none"`) // see motionStyle
 	}
 	a.text(">\n")
 	a.printSprite(&sprites[0], g) // the links and partitions

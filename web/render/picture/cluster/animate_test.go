@@ -225,6 +225,13 @@ func TestMovingPicturesAreBounded(t *testing.T) {
 	if err := xml.Unmarshal(b, new(scenetest.Element)); err != nil {
 		t.Error(err)
 	}
+
+	// svgo deletes what a rule outside a media query hides. Programs without media queries must still show only one picture.
+	for part, want := range map[string]int{"<style>": 3, "<style>@media": 3, "}}</style>": 3, `"night" display="none"`: 1, `"live" display="none"`: 2} {
+		if got := strings.Count(string(b), part); got != want {
+			t.Errorf("%s occurs %d times, want %d", part, got, want)
+		}
+	}
 }
 
 // movingParts returns the root of a light moving picture, and its group of moving parts.

@@ -46,7 +46,8 @@ func NewDrawing(theme *Theme, draw func(l *List)) Drawing {
 }
 
 // themeSwitchCSS is the style sheet that shows the light or the dark half of a picture, as the reader prefers.
-const themeSwitchCSS = "<style>.night{display:none}@media(prefers-color-scheme:dark){.day{display:none}.night{display:inline}}</style>\n"
+// The dark half is hidden by an attribute. If a rule hid it, svgo would delete it despite the media query.
+const themeSwitchCSS = "<style>@media(prefers-color-scheme:dark){.day{display:none}.night{display:inline}}</style>\n"
 
 // RenderSVG returns an SVG document. It calls printContents once for each theme that the scheme of p needs.
 func RenderSVG(w, h float64, p Document, printContents func(out *SVGPrinter, dark bool)) []byte {
@@ -61,7 +62,7 @@ func RenderSVG(w, h float64, p Document, printContents func(out *SVGPrinter, dar
 	}
 	const light, dark = false, true
 	printContents(out.Text(themeSwitchCSS+"<g class=\"day\">\n"), light)
-	printContents(out.Text("</g>\n<g class=\"night\">\n"), dark)
+	printContents(out.Text("</g>\n<g class=\"night\" display=\"none\">\n"), dark)
 	return out.Text("</g>\n</svg>\n").buf
 }
 
