@@ -12,6 +12,7 @@ import (
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/texts"
 )
 
 // spokenQuorums returns what a screen reader is told about the quorums of a scene.
@@ -123,6 +124,16 @@ func TestATallyCountsOnlyRepliesThatArrived(t *testing.T) {
 		run := scenetest.Simulate(t, scenetest.SteadyNetwork+"engine "+engine+
 			"\nat 0s crash n4\nat 0s crash n5\nat 1ms timeout n1\nat 90ms cut n3 > n1\nat 100ms request c1 via n1: set x 2\n", end)
 		scenetest.Expect(t, engine, spokenQuorums(scenetest.SceneAt(run, end)), want)
+	}
+}
+
+// Four nodes have accepted the value again, but the new leader has not heard from them.
+func TestAChineseTallySaysThatItCountsReplies(t *testing.T) {
+	const end = 562 * consensus.Millisecond
+	run := scenetest.Simulate(t, "engine multipaxos\nnodes 5\nclients 2\nseed 17001\nat 212.9ms request c1: set x 1\nat 278.2ms crash n2\n", end)
+	run.SetLanguage(texts.For("zh"))
+	if got := spokenQuorums(scenetest.SceneAt(run, end)); !strings.Contains(got, "个接受响应，需要 3 个") {
+		t.Error(got)
 	}
 }
 

@@ -192,23 +192,23 @@ at 210ms crash n3`
 func TestCopiesAreCountedAmongTheVotersThatDecided(t *testing.T) {
 	const write = "\nat 310ms request c1 via n1: set x 1"
 	tests := []struct{ name, script, want string }{
-		{"former members", "nodes 5\n" + calm + "at 100ms operator: remove n5\nat 200ms operator: remove n4\nat 300ms crash n3" + write, "2 of 3"},
-		{"a learner", "nodes 3\n" + calm + "at 100ms add n4\nat 100ms operator: add-learner n4\nat 300ms crash n3" + write, "2 of 3"},
-		{"a destroyed voter", "nodes 3\n" + calm + "at 300ms remove n3" + write, "2 of 3"},
-		{"a later change", "nodes 5\n" + calm + write + "\nat 345ms operator: remove n5", "5 of 5"},
+		{"former members", "nodes 5\n" + calm + "at 100ms operator: remove n5\nat 200ms operator: remove n4\nat 300ms crash n3" + write, "2 of 3 nodes"},
+		{"a learner", "nodes 3\n" + calm + "at 100ms add n4\nat 100ms operator: add-learner n4\nat 300ms crash n3" + write, "2 of 3 nodes"},
+		{"a destroyed voter", "nodes 3\n" + calm + "at 300ms remove n3" + write, "2 of 3 nodes"},
+		{"a later change", "nodes 5\n" + calm + write + "\nat 345ms operator: remove n5", "5 of 5 nodes"},
 		{"Paxos with a learner", `engine synod
 nodes 5
 option proposers 1
 option acceptors 14
 option learners 17
 latency 10ms jitter 0s
-at 270ms request c1 via n1: propose 1 red`, "3 of 3"},
+at 270ms request c1 via n1: propose 1 red`, "3 of 3 acceptors"},
 	}
 	for _, test := range tests {
 		s := sceneAtMillis(t, test.script, 350)
 		got := narrate.DescribeDecision(s.Run, s.Cursor, s.Run.State(s.Cursor.Events))
-		if !strings.Contains(got, test.want+" nodes have it") {
-			t.Errorf("%s: got %q, want %s nodes", test.name, got, test.want)
+		if !strings.Contains(got, test.want+" have it") {
+			t.Errorf("%s: got %q, want %s", test.name, got, test.want)
 		}
 	}
 }

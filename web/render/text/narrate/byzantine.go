@@ -92,7 +92,7 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 		return run.Lang.Count("status.paused-majority", paused.Len(), "names", run.Names(paused))
 	}
 	if !view.IsNetworkIntact(st) && run.Cluster().Electable(st).Len() == 0 {
-		return run.Lang.Get("status.no-group", args...)
+		return run.Lang.Get("status.no-group", append(args, "voters", run.Lang.Get("status.nodes"))...)
 	}
 
 	byzantineNodes := view.ByzantineNodes(st)

@@ -81,5 +81,5 @@ func (*registers) DescribeDecision(m Moment, _ *view.Decision) string {
 		return ""
 	}
 	return m.Run.Lang.Count("status.committed-slots", newest.Acceptors.Len(),
-		"command", wording.QuoteText(newest.Value), "nodes", strconv.Itoa(len(m.State.Nodes)))
+		"command", wording.QuoteText(newest.Value), "nodes", strconv.Itoa(len(m.State.Nodes)), "voters", m.VotersWord())
 }
