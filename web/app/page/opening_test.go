@@ -53,7 +53,7 @@ func TestARestartWithTooFewNodesIsRefusedInWords(t *testing.T) {
 
 func TestAContinuationSeesOnlyItsOwnRun(t *testing.T) {
 	for name, c := range map[string]struct{ script, choice string }{
-		"refused": {script: "dance"}, "overtaken": {"nodes 3\n", "zab"}, "chosen again": {"nodes 3\n", "raft"},
+		"refused": {script: "dance"}, "overtaken": {"nodes 3\n", "zab"},
 	} {
 		p := pagetest.PausedAt(t, "nodes 5\n", second/10)
 		p.ReplaceRunsThen([]string{c.script}, nil, func() { t.Errorf("%s: the continuation was called", name) })
@@ -90,4 +90,29 @@ func TestARefusalReturnsToTheRunThatWasShown(t *testing.T) {
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	pagetest.Expect(t, "the notices", p.Notices(), "")
 	pagetest.Expect(t, "the algorithm", scenario.EngineOf(p.Side().Script), "raft")
+}
+
+func TestChoosingWhatAnOpeningLinkHasChangesNothing(t *testing.T) {
+	recording := pagetest.Recorded(t)
+	recording.Script.Markers = nil
+	link, err := recording.Link()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for name, choose := range map[string]func(*pagetest.Visitor){
+		"its algorithm":     func(p *pagetest.Visitor) { p.NewRuns.ChooseAlgorithm("raft") },
+		"its state machine": func(p *pagetest.Visitor) { p.NewRuns.ChooseMachine("kv") },
+	} {
+		open := func(address string) *pagetest.Visitor {
+			p, _ := pagetest.Open(t, nil).Connect()
+			p.RestoreHistoryEntry(address, nil)
+			p.Acted(func() { choose(p) })
+			return p
+		}
+		if l := open("s=raft-figure-8").Course.Lesson(); l == nil || l.StepIndex != 0 {
+			t.Errorf("after choosing %s, the first caption is not shown", name)
+		}
+		pagetest.Expect(t, "the verification after choosing "+name, open(link).Origin().State, "same")
+	}
 }

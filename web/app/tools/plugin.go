@@ -86,7 +86,7 @@ func (d *EngineDialog) RunsExampleEngine() bool {
 // OpenFile loads the file of a plugin. If a run waits for the file, that run is opened. If a plugin is already
 // running, the file counts as a new build and replays the same script.
 func (d *EngineDialog) OpenFile(name string, file []byte) {
-	if d.ws.CheckCanReplace() && !d.ws.DeferChoice(func() { d.OpenFile(name, file) }) {
+	if d.ws.CheckCanReplace() && !d.ws.DeferChoice(func() { d.OpenFile(name, file) }, nil) {
 		d.loadFile(name, file)
 	}
 }

@@ -13,7 +13,7 @@ import (
 type clickQueue struct {
 	waiting    []click // the oldest first
 	isHandling bool    // a handler is running, so whatever it does belongs to its click
-	choice     func()  // the latest choice of another run, made while one was being opened; see DeferChoice
+	choice     *choice // the latest choice of another run, made while one was being opened; see DeferChoice
 	isHandover bool    // the open run is moving into a room, or back; see HandOver
 }
 
@@ -138,19 +138,30 @@ func (w *Workspace) HandOver(move func()) {
 // EndHandover is called when the run has arrived, or will not.
 func (w *Workspace) EndHandover() { w.clicks.isHandover = false }
 
+// A choice waits for the run that is being opened; see DeferChoice.
+type choice struct {
+	choose func()
+	isMet  func() bool
+}
+
 // DeferChoice reports whether the visitor's choice of an algorithm, a state machine or a plugin must wait for the run that is
 // being opened. If so, choose is called when that run is shown, before the clicks that wait. Only the latest choice counts.
-func (w *Workspace) DeferChoice(choose func()) bool {
+// It is dropped if isMet, which may be nil, then reports that the run already is what the visitor chose.
+func (w *Workspace) DeferChoice(choose func(), isMet func() bool) bool {
 	isOpening := w.Player.Phase() != player.Running && w.Traits().CanEdit
 	if !isOpening && !w.clicks.isHandover {
 		return false
 	}
-	w.clicks.choice = choose
+	w.clicks.choice = &choice{choose, isMet}
 	return true
 }
 
-// takeChoice removes the choice that waits, and returns it or nil.
+// takeChoice removes the choice that waits, and returns it. It returns nil if there is nothing left to do.
 func (q *clickQueue) takeChoice() (choose func()) {
-	choose, q.choice = q.choice, nil
-	return choose
+	c := q.choice
+	q.choice = nil
+	if c == nil || c.isMet != nil && c.isMet() {
+		return nil
+	}
+	return c.choose
 }
