@@ -322,6 +322,11 @@ func RunRestartTests(t *testing.T, r Relay) {
 	c.restartInSecondRun()
 	c.restartInLesson()
 	c.restartAfterAMissedQuestion()
+
+	// These bots would reconnect after the last restart too, sooner or later, and the relay would restore their room.
+	for i := range c.bots {
+		c.leaveRoom(i)
+	}
 	r.openClassroom(t, 1, "nodes 9\nclients 3\npace 100/s\n").restartWhileFast()
 }
 
