@@ -272,7 +272,7 @@ func (a *animation) printProgressBar() {
 	accent := display.PageTheme(a.scene.Dark).Accent
 	a.text("<rect x=\"0\"").Attribute("y", a.fullHeight-height)
 	a.Attribute("height", height)
-	a.text(` width="0"`)
+	a.text(` width="0%"`) // without a unit, svgo would turn the rectangle into a path
 	a.PrintColor("fill", accent)
 	a.text(`><animate attributeName="width" from="0" to="`).preciseNumber(a.w).text(`"`).printRepeatAndClose()
 	a.text("</rect>\n")

@@ -227,7 +227,10 @@ func TestMovingPicturesAreBounded(t *testing.T) {
 	}
 
 	// svgo deletes what a rule outside a media query hides. Programs without media queries must still show only one picture.
-	for part, want := range map[string]int{"<style>": 3, "<style>@media": 3, "}}</style>": 3, `"night" display="none"`: 1, `"live" display="none"`: 2} {
+	for part, want := range map[string]int{
+		"<style>": 3, "<style>@media": 3, "}}</style>": 3, `"night" display="none"`: 1, `"live" display="none"`: 2,
+		` opacity="0"`: 0, ` width="0"`: 0,
+	} {
 		if got := strings.Count(string(b), part); got != want {
 			t.Errorf("%s occurs %d times, want %d", part, got, want)
 		}
@@ -248,12 +251,16 @@ func movingParts(t *testing.T, s view.Scene, m cluster.Animation) (root scenetes
 	return root, &root.Children[slices.IndexFunc(root.Children, func(e scenetest.Element) bool { return e.Get("class") == "live" })]
 }
 
+func fades(g scenetest.Element) bool {
+	return len(g.Children) > 0 && g.Children[0].Get("attributeName") == "opacity"
+}
+
 // resting lists the shapes that are visible at a position and do not move.
 func resting(t *testing.T, live *scenetest.Element, u float64) (all []string) {
 	for i := range live.Children {
 		g := &live.Children[i]
 		moves := slices.ContainsFunc(g.Children, func(e scenetest.Element) bool { return e.XMLName.Local == "animateMotion" })
-		if g.XMLName.Local != "g" || moves || g.Get("opacity") != "" || !seen(t, g, u) {
+		if g.XMLName.Local != "g" || moves || fades(*g) || !seen(t, g, u) {
 			continue
 		}
 		for _, e := range g.Children {
@@ -340,7 +347,7 @@ func TestAMovingPictureHasACrossForEachLostMessage(t *testing.T) {
 		}
 	}
 	for _, g := range live.Children {
-		if g.Get("opacity") == "0" && len(g.Children) > 1 {
+		if fades(g) && len(g.Children) > 1 {
 			crosses++
 		}
 		if n := len(g.Children); n > 0 && g.Children[n-1].XMLName.Local == "animateMotion" {

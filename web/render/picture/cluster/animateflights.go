@@ -131,7 +131,7 @@ func (a *animation) printFlights(tracks []*flightTrack) {
 				from := a.fractionAt(f.end())
 				until := a.fractionAt(f.end() + lossDuration(lost.loss))
 				if f.isLost && !pills && from < until {
-					a.text(`<g opacity="0"><animate attributeName="opacity"`)
+					a.text(`<g><animate attributeName="opacity"`) // svgo would delete a group whose own opacity is 0
 					a.printKeyFrames("values", []float64{0, from, from, (from + until) / 2, until, 1}, []float64{0, 0, 1, 1, 0, 0})
 					finish(func() {
 						d.drawTrail(&lost, lost.position(0))
