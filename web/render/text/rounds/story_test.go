@@ -66,3 +66,30 @@ func TestABriefLineKeepsTheBallotThatHasLost(t *testing.T) {
 		}
 	}
 }
+
+func TestABriefLineKeepsTheBallotThatComesTooLate(t *testing.T) {
+	run := play(t, "synod-lie-forget")
+	const want = "accept 2.N2 · c=1 in slot 2: already chosen"
+	if !slices.ContainsFunc(linesAt(new(rounds.Story), run, run.Len()), func(l rounds.Line) bool { return l.Brief.String() == want }) {
+		t.Errorf("no line is %q", want)
+	}
+}
+
+// A still that begins after a line's last event leaves that line out.
+func TestALaterBallotsSuccessIsNoEventOfALine(t *testing.T) {
+	run := play(t, "synod-duelling")
+	lines := linesAt(new(rounds.Story), run, run.Len())
+	lost := slices.IndexFunc(lines, func(l rounds.Line) bool { return strings.Contains(l.Sentence.Tail, "only later") })
+	won := slices.IndexFunc(lines, func(l rounds.Line) bool { return l.Kind == rounds.Replication && l.IsSolid })
+	if lines[lost].Last >= lines[won].First {
+		t.Errorf("%+v lasts into %+v", lines[lost], lines[won])
+	}
+}
+
+func TestAPhase1FailsWithTheContinuationOfItsPhase2(t *testing.T) {
+	run, _ := viewtest.Play(t, "engine synod\nnodes 5\nfor 450ms\nlatency 10ms jitter 0ms\nat 10ms request c1 via n1: propose 1 red\n"+
+		"at 10ms drop next accept n1 > n2\nat 45ms partition n1 n2\nat 400ms crash n1")
+	if lines := linesAt(new(rounds.Story), run, run.Len()); len(lines) != 3 || !lines[0].IsFailure {
+		t.Errorf("the lines are %+v", lines)
+	}
+}
