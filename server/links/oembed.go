@@ -1,8 +1,8 @@
 package links
 
 import (
-	"math"
 	"fmt"
+	"math"
 	"net/http"
 	"net/url"
 	"strconv"
