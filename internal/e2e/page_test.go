@@ -121,6 +121,11 @@ func (p *Page) hear(m chromedp.ConsoleMessage) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.console = append(p.console, line)
+
+	// A page asks for the server's addresses whenever it gets the focus, even if a test has stopped that server.
+	if strings.HasSuffix(m.URL, "/join/sites") && strings.Contains(m.Text, "net::ERR_") {
+		return
+	}
 	switch m.Type {
 	case chromedp.ConsoleError, chromedp.ConsoleWarning, chromedp.ConsoleException, "assert":
 		p.faults = append(p.faults, line)

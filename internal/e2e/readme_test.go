@@ -77,6 +77,7 @@ func TestExtendedReadmeInOrder(t *testing.T) {
 	p.WaitText("#room-unreachable", "-addr 0.0.0.0")
 	for _, tab := range []*Page{p, nodeTab} {
 		tab.Expect("WebSocket connection to")
+		tab.Expect("Failed to load resource: net::ERR_") // a picture that the playing page wants while the server is down
 	}
 	s.stop(t)
 	serve(t, data, "-addr", strings.TrimPrefix(s.URL, "http://"), "-url", site)

@@ -45,6 +45,7 @@ func TestExtendedShareAfterARestart(t *testing.T) {
 	p.elect()
 	p.share()
 
+	p.Expect("Failed to load resource: net::ERR_") // a picture that the page wants while the server is down
 	p.Server.stop(t)
 	serve(t, t.TempDir(), "-addr", strings.TrimPrefix(p.Server.URL, "http://"), "-url", "https://parley.example")
 	Eval[bool](p, `dispatchEvent(new Event("focus"))`)
