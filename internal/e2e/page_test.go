@@ -32,6 +32,7 @@ type Page struct {
 	console  []string
 	faults   []string // of the console: errors, warnings, exceptions
 	expected []string
+	inOutage bool // see duringOutage
 	marks    chan string
 }
 
@@ -122,8 +123,7 @@ func (p *Page) hear(m chromedp.ConsoleMessage) {
 	defer p.mu.Unlock()
 	p.console = append(p.console, line)
 
-	// A page asks for the server's addresses whenever it gets the focus, even if a test has stopped that server.
-	if strings.HasSuffix(m.URL, "/join/sites") && strings.Contains(m.Text, "net::ERR_") {
+	if p.inOutage && failedRequest.MatchString(m.Text) {
 		return
 	}
 	switch m.Type {
@@ -159,6 +159,29 @@ func (p *Page) Expect(text string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.expected = append(p.expected, text)
+}
+
+// failedRequest matches what Chromium logs if a request or a WebSocket gets no response.
+var failedRequest = regexp.MustCompile(`^Failed to load resource: net::ERR_|^WebSocket connection to .* failed`)
+
+// duringOutage allows any request of the pages to fail while outage runs. That function stops or cuts off their server,
+// brings it back, and waits until the pages show that it is back.
+func duringOutage(pages []*Page, outage func()) {
+	set := func(inOutage bool) {
+		for _, p := range pages {
+			p.catchUp()
+			p.mu.Lock()
+			p.inOutage = inOutage
+			p.mu.Unlock()
+		}
+	}
+
+	set(true)
+	outage()
+	set(false)
+
+	// Cleanups run in reverse, so a server that outage has started stops while the pages are still open.
+	pages[0].t.Cleanup(func() { set(true) })
 }
 
 // Faults returns the errors, warnings and exceptions of the console so far, except for the expected ones.

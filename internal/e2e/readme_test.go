@@ -75,16 +75,14 @@ func TestExtendedReadmeInOrder(t *testing.T) {
 	p.Click("#room")
 	p.Click("#room-class")
 	p.WaitText("#room-unreachable", "-addr 0.0.0.0")
-	for _, tab := range []*Page{p, nodeTab} {
-		tab.Expect("WebSocket connection to")
-		tab.Expect("Failed to load resource: net::ERR_") // a picture that the playing page wants while the server is down
-	}
-	s.stop(t)
-	serve(t, data, "-addr", strings.TrimPrefix(s.URL, "http://"), "-url", site)
-	p.Wait(`document.querySelector("#room-link").value.startsWith(` + quote(site) + `)`)
+	duringOutage([]*Page{p, nodeTab}, func() {
+		s.stop(t)
+		serve(t, data, "-addr", strings.TrimPrefix(s.URL, "http://"), "-url", site)
+		p.Wait(`document.querySelector("#room-link").value.startsWith(` + quote(site) + `)`)
+		nodeTab.Wait(`document.title === ` + quote(roleAndTerm))
+	})
 	code := p.Text("#room-code")
 	p.Press(kb.Escape)
-	nodeTab.Wait(`document.title === ` + quote(roleAndTerm))
 
 	// Two phones join together.
 	var phones []*Page

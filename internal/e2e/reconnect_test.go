@@ -45,9 +45,34 @@ func TestExtendedShareAfterARestart(t *testing.T) {
 	p.elect()
 	p.share()
 
-	p.Expect("Failed to load resource: net::ERR_") // a picture that the page wants while the server is down
-	p.Server.stop(t)
-	serve(t, t.TempDir(), "-addr", strings.TrimPrefix(p.Server.URL, "http://"), "-url", "https://parley.example")
-	Eval[bool](p, `dispatchEvent(new Event("focus"))`)
-	p.Wait(`document.querySelector("#share-link").value.startsWith("https://parley.example/#")`)
+	duringOutage([]*Page{p}, func() {
+		p.Server.stop(t)
+		serve(t, t.TempDir(), "-addr", strings.TrimPrefix(p.Server.URL, "http://"), "-url", "https://parley.example")
+		Eval[bool](p, `dispatchEvent(new Event("focus"))`)
+		p.Wait(`document.querySelector("#share-link").value.startsWith("https://parley.example/#")`)
+	})
+}
+
+// An outage excuses requests to any address, but only while it lasts, and no other error.
+func TestExtendedOnlyAnOutageExcusesARequest(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	w := newWire(t, Serve(t))
+	p := New(t, w.Server)
+	p.Go("/docs")
+	request := func(path string) { Eval[bool](p, `fetch("`+path+`").then(() => true, () => true)`) }
+
+	duringOutage([]*Page{p}, func() {
+		request("/missing")
+		w.cut(true)
+		request("/excused")
+	})
+	request("/late")
+
+	faults := p.Faults()
+	if len(faults) != 2 || !strings.Contains(faults[0], "/missing") || !strings.Contains(faults[1], "/late") {
+		t.Errorf("the faults are %q", faults)
+	}
+	p.Expect("/missing")
+	p.Expect("/late")
 }

@@ -94,9 +94,7 @@ func (c *class) on(d consensus.Duration) {
 func (c *class) open(browser context.Context, options ...chromedp.ContextOption) *seat {
 	c.t.Helper()
 	w := newWire(c.t, c.server)
-	s := &seat{newPage(c.t, w.Server, browser, options...), w}
-	s.Expect("WebSocket connection to") // that it was cut
-	return s
+	return &seat{newPage(c.t, w.Server, browser, options...), w}
 }
 
 // sit lets a tab take the next seat, as a visitor does.
@@ -196,8 +194,10 @@ func TestExtendedRoomOfFiveTabs(t *testing.T) {
 	n = c.done(n, deed("crash n3", frame.TabGone), deed("restart n3", frame.TabBack))
 	c.on(100 * consensus.Millisecond)
 
-	c.tabs[1].wire.cut(false) // is nothing: the tab comes back, with all that it had
-	c.on(100 * consensus.Millisecond)
+	duringOutage([]*Page{c.tabs[1].Page}, func() {
+		c.tabs[1].wire.cut(false) // is nothing: the tab comes back, with all that it had
+		c.on(100 * consensus.Millisecond)
+	})
 
 	c.tabs[4].wire.muted.Store(true) // like a sleeping phone, which is no crash
 	c.until("tab 5 is silent", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatAway })
@@ -212,18 +212,20 @@ func TestExtendedRoomOfFiveTabs(t *testing.T) {
 	c.on(100 * consensus.Millisecond)
 
 	before := c.owner.View()
-	c.server.Kill() // and all come back
-	c.tabs[4].wire.muted.Store(false)
-	c.server = c.serve(t, c.data)
-	for _, s := range c.tabs {
-		s.wire.lead(c.server)
-	}
-	c.wire.lead(c.server)
-	c.until("all are back", func(v *bot.View) bool {
-		return v.Connection.State == frame.Connected && v.Room.Seats[0].State == frame.SeatInTab && v.Room.Seats[1].State == frame.SeatInTab &&
-			v.Room.Seats[2].State == frame.SeatInTab && v.Room.Seats[4].State == frame.SeatInTab && v.Head.EventCount >= before.Head.EventCount
+	duringOutage([]*Page{c.tabs[0].Page, c.tabs[1].Page, c.tabs[2].Page, c.tabs[4].Page}, func() {
+		c.server.Kill() // and all come back
+		c.tabs[4].wire.muted.Store(false)
+		c.server = c.serve(t, c.data)
+		for _, s := range c.tabs {
+			s.wire.lead(c.server)
+		}
+		c.wire.lead(c.server)
+		c.until("all are back", func(v *bot.View) bool {
+			return v.Connection.State == frame.Connected && v.Room.Seats[0].State == frame.SeatInTab && v.Room.Seats[1].State == frame.SeatInTab &&
+				v.Room.Seats[2].State == frame.SeatInTab && v.Room.Seats[4].State == frame.SeatInTab && v.Head.EventCount >= before.Head.EventCount
+		})
+		c.on(300 * consensus.Millisecond)
 	})
-	c.on(300 * consensus.Millisecond)
 	c.done(n)
 
 	v, w := c.rest()
