@@ -103,6 +103,7 @@ func shrinkPlan(plan []deed, fails func([]deed) bool) []deed {
 //
 //   - While somebody is there and the room plays, the World reaches the next moment within waitMax.
 //   - Each lesson reaches its end. Nothing is done in its run that no member wanted.
+//   - No move adds an action, except a restart that somebody has chosen, and that of a node that has crashed with its tab.
 //   - The recording of the room gives its run.
 //   - Open questions and their answers survive a restart of the server.
 //   - All tabs know the room and its questions, and none knows a secret answer.
@@ -112,6 +113,8 @@ type school struct {
 	students []*student
 	done     []string
 	ends     int // lessons that were played to their end
+
+	chosenRestarts map[uint32]int // by member, how often they have allowed a move to restart a node
 
 	at    consensus.Time // where the World is,
 	run   uint32         // in this run,
@@ -157,7 +160,7 @@ func (s *school) play(seed uint64, plan []deed) (why string) {
 			why = fmt.Sprintf("panic: %v\n%s", p, debug.Stack())
 		}
 	}()
-	s.lab = newLab(s, classScript, seed)
+	s.lab, s.chosenRestarts = newLab(s, classScript, seed), map[uint32]int{}
 	if seed%3 == 0 { // as on Cloudflare, when the creator has other busy rooms
 		s.c.Throttle = func(now RealTime, effort int) RealTime { return now + RealTime(effort)*Millisecond/4 }
 		s.room.config.Throttle = s.c.Throttle
@@ -178,7 +181,11 @@ func (s *school) play(seed uint64, plan []deed) (why string) {
 	}
 	teacher.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	teacher.conduct(frame.SetPace, 0, uint64(50*consensus.Millisecond))
-	s.loads(teacher, int(seed))
+	if seed%4 == 0 {
+		teacher.conduct(frame.Play, 0, 0)
+	} else {
+		s.loads(teacher, int(seed))
+	}
 	for _, d := range plan {
 		s.do(d)
 		s.passes(d.after)
@@ -228,11 +235,11 @@ func (s *school) do(d deed) {
 		p.shut()
 		s.opens(p)
 	case 7:
-		s.says("%s takes %v", p.name, node)
-		p.conduct(frame.Claim, node, 0)
+		s.says("%s takes %v", p.name, node-1)
+		s.asksToMove(p, frame.Conduct{Verb: frame.Claim, Node: node - 1}, d.how)
 	case 8:
-		s.says("%s leaves %v", p.name, node)
-		p.conduct(frame.Release, node, 0)
+		s.says("%s leaves %v", p.name, p.node())
+		p.conduct(frame.Release, p.node(), 0)
 	case 9, 10:
 		s.says("%s sleeps: %v", p.name, !p.mute)
 		p.mute = !p.mute
@@ -278,12 +285,52 @@ func (s *school) do(d deed) {
 		p.act(line)
 	case 28:
 		s.says("%s gives %v to %s", teacher.name, node, p.name)
-		teacher.ask(frame.Conduct{Verb: frame.GiveSeat, Node: node, Member: p.joined.Member})
+		s.asksToMove(teacher, give(node, p.tab), d.how)
 	case 29:
 		s.says("%s expects a question in %d ms, and asks or shows step %d", teacher.name, d.how/10, d.how%9)
 		teacher.conduct(frame.ExpectStep, 0, uint64(s.room.world.Now()+consensus.Time(d.how/10)*consensus.Millisecond))
 		verb := []frame.Verb{frame.AskQuestion, frame.ShowStep}[d.how%2]
 		teacher.ask(frame.Conduct{Verb: verb, Value: uint64(d.how % 9), Millis: readingMillis})
+	}
+}
+
+// asksToMove asks for a move. Sometimes the node's inputs are gone, and sometimes the member allows a restart.
+func (s *school) asksToMove(p *student, move frame.Conduct, how int) {
+	if how/6%2 == 0 && s.room.seat(move.Node) != nil {
+		s.says("the inputs of %v are gone", move.Node)
+		s.dropInputs(move.Node)
+	}
+
+	move.Value = frame.WithoutRestart
+	if how/12%3 == 0 {
+		s.says("%s allows a restart", p.name)
+		move.Value = 0
+		s.chosenRestarts[p.joined.Member]++
+	}
+	p.ask(move)
+}
+
+// checkMoves checks the crashes and restarts that moves have added to the run.
+func (s *school) checkMoves() {
+	crashes := map[uint32]int{}         // by member
+	crashedWithTab := map[string]bool{} // by node; also set by a chosen crash
+	for _, d := range s.room.actions {
+		words := strings.Fields(d.Line)
+		switch verb, node := words[2], words[len(words)-1]; {
+		case verb == "crash":
+			crashedWithTab[node] = d.Why != frame.MemberRequest
+			if d.Why == frame.SeatMoved {
+				crashes[d.Member]++
+			}
+		case d.Why == frame.SeatMoved && (verb != "restart" || !crashedWithTab[node]):
+			s.Errorf("a move has added %q", d.Line)
+		}
+	}
+
+	for member, n := range crashes {
+		if n > s.chosenRestarts[member] {
+			s.Errorf("moves of member %d have crashed %d nodes, but they have chosen %d restarts", member, n, s.chosenRestarts[member])
+		}
 	}
 }
 
@@ -333,6 +380,7 @@ func (s *school) passes(real RealTime) {
 		if s.now >= end {
 			s.pump()
 			s.checkTabs()
+			s.checkMoves()
 			return
 		}
 	}
@@ -420,4 +468,5 @@ func (s *school) finish() {
 	s.rest(teacher.tab)
 	s.settle()
 	s.same()
+	s.checkSeatsAreHonest()
 }

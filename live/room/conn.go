@@ -33,6 +33,9 @@ type conn struct {
 	encodedAttachment string      // lastAttachment as bytes
 }
 
+// noRequest is the request number of a frame that replies to no request.
+const noRequest = 0
+
 // Receive handles one binary message from a connection. It keeps no reference to b.
 func (r *Room) Receive(now RealTime, p Peer, b []byte) {
 	r.advanceClock(now)

@@ -169,7 +169,7 @@ func (r *Room) freeSeatsOf(m, initiator *member) {
 	}
 	for i := range r.seats {
 		if s := &r.seats[i]; s.holder == m && !r.hasPendingMove(s) {
-			r.assignSeat(s, initiator, nil)
+			r.assignSeat(operation{kind: opMove, node: s.node, initiator: initiator})
 		}
 	}
 	for i := range r.spareHolders {

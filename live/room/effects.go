@@ -43,7 +43,7 @@ func (r *Room) handleLateEffects(now RealTime, c *conn, s *seat, t *task) {
 	r.clearOverdue(s)
 	r.stateChanged = true
 	if caughtUp := r.catchUp(c, s, t.Place); !caughtUp {
-		r.restartInTab(s)
+		r.replaceEngine(s, s.holder)
 	}
 	if consensus.Hash(t.effects) != t.expectedHash {
 		r.rejectTab(now, s)

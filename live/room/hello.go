@@ -105,7 +105,7 @@ func (r *Room) sendWelcome(c *conn, token string) {
 	r.sendFrame(c, frame.Append(nil, 0, frame.Joined{
 		Room: r.id, Token: token, Member: c.member.number, PingMillis: r.config.Limits.pingMillis(),
 	}))
-	c.roomRequests = append(c.roomRequests, 0) // the number 0 marks a frame that replies to no request
+	c.roomRequests = append(c.roomRequests, noRequest)
 	r.replyWithRoom(c, r.roomState())
 	if r.questionMode != frame.AsksNever || r.lesson != "" {
 		r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))

@@ -34,7 +34,7 @@ type member struct {
 	requestBucket limit.Bucket
 	changeBucket  limit.Bucket // changes that everybody sees, such as a new name
 	partBucket    limit.Bucket // the frames of long effects
-	crashBucket   limit.Bucket // crashes of their nodes, because the tab closed or came back
+	crashBucket   limit.Bucket // crashes of their nodes, because the tab closed
 }
 
 // connectedInRecord is the disconnectedAt of a restored member who was connected when the room was stored. It is later
@@ -45,7 +45,7 @@ const connectedInRecord RealTime = 1 << 62
 var (
 	guestRequestRate = limit.PerSecond(2, 100)
 	ownerRequestRate = limit.PerSecond(10, 500)
-	// A node that crashes or starts because its tab closes or comes back. People reload pages, and may have several nodes.
+	// A node that crashes because its tab closes. People reload pages, and may have several nodes.
 	crashRate = limit.Rate{Burst: 10, Every: int64(20 * Second)}
 	// A new name, a new code, or a node that moves to another tab.
 	changeRate = limit.Rate{Burst: 3, Every: int64(20 * Second)}
@@ -110,8 +110,8 @@ func (r *Room) allowVisibleChange(now RealTime, m *member) bool {
 	return m.changeBucket.Take(int64(now), changeRate, 1) == 0
 }
 
-// allowCrash counts a crash and a start of a node that a member causes by closing the tab or by coming back, and reports
-// whether it is allowed. If it is not, the relay runs the node from now on, without a crash.
+// allowCrash counts a crash that a member causes by closing the tab, and reports whether it is allowed. If it is not, the
+// relay's engine continues.
 func (r *Room) allowCrash(m *member) bool {
 	if m.isOwner {
 		return true

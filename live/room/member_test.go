@@ -48,8 +48,9 @@ func TestASeatIsFreeAfterAMinuteOfAbsence(t *testing.T) {
 	}{
 		{0, fay, frame.Conduct{Verb: frame.Claim, Node: 2}, "Ada Ben Cleo Dan Eve"},
 		{1, tabs[3], frame.Conduct{Verb: frame.Release, Node: 4}, "Ada Ben Cleo - Eve"},
-		{0, fay, frame.Conduct{Verb: frame.Claim}, "Ada Ben Cleo Fay Eve"}, // an empty seat comes first
-		{0, gil, frame.Conduct{Verb: frame.Claim}, "Ada Gil Cleo Fay Eve"},
+		{0, fay, frame.Conduct{Verb: frame.Claim}, "Ada Ben Cleo Fay Eve"},
+		{0, gil, frame.Conduct{Verb: frame.Claim}, "Ada Ben Cleo Fay Eve"}, // the room never chooses somebody's seat
+		{0, gil, frame.Conduct{Verb: frame.Claim, Node: 2}, "Ada Gil Cleo Fay Eve"},
 	} {
 		l.until(c.passes)
 		c.who.ask(c.do)

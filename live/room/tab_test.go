@@ -157,11 +157,10 @@ func (x *tab) connect() {
 	x.l.room.Connect(x.l.now, x.peer, x.from)
 	h := frame.Hello{
 		Room: roomID, Token: x.token, Name: x.name, Instance: x.instance,
-		Algorithms: []frame.Algorithm{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}},
-		RunNumber:  x.run, EventCount: uint32(x.log.Len()), TextCount: uint32(len(x.log.Texts())), ActionCount: uint32(len(x.dids)),
+		RunNumber: x.run, EventCount: uint32(x.log.Len()), TextCount: uint32(len(x.log.Texts())), ActionCount: uint32(len(x.dids)),
 	}
-	if p := x.l.room.protocol; p.Name == "multipaxos" || p.HasFixedTiers() {
-		h.Algorithms = append(h.Algorithms, frame.Algorithm{Name: p.Name, Epoch: p.Epoch, WorldEpoch: sim.Epoch})
+	for _, a := range catalog.Algorithms() {
+		h.Algorithms = append(h.Algorithms, frame.Algorithm{Name: a.Protocol.Name, Epoch: a.Protocol.Epoch, WorldEpoch: sim.Epoch})
 	}
 	for id := consensus.NodeID(1); id <= NodesMax; id++ {
 		if e := x.engines[id]; e != nil {

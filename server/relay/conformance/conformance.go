@@ -70,6 +70,7 @@ func Run(t *testing.T, r Relay) {
 		{"a run that outgrows its room", testOversizedRun},
 		{"sent away", testRemovedMember},
 		{"five tabs", testFiveTabs},
+		{"moving nodes", testMovingNodes},
 		{"hanging up", testHangingUp},
 		{"the end of a room", testEndingRoom},
 		{"misbehaving", testMisbehaving},

@@ -269,6 +269,39 @@ func testFiveTabs(t *testing.T, r Relay) {
 	}
 }
 
+// testMovingNodes checks that nodes move into tabs, between them and back, and that the run has no action for it.
+func testMovingNodes(t *testing.T, r Relay) {
+	c := r.openClassroom(t, 1, defaultScript+"pace 20/s\n")
+	c.playAtPace(consensus.Second)
+	c.awaitMoreEvents(ownerBot, 2000)
+
+	// A tab that had missed an input would send wrong effects, and be sent away.
+	move := func(sender int, request frame.Conduct, holder int) {
+		workBefore := c.bots[holder].WorkCount()
+		request.Value = frame.WithoutRestart
+		c.mustDo(sender, request)
+		c.waitUntil(holder, func(v *bot.View) bool {
+			return v.Room.Seats[1].Member == v.Joined.Member && v.Room.Seats[1].LatencyMicros > 0
+		})
+		c.awaitMoreEvents(holder, 500)
+		if c.bots[holder].WorkCount() == workBefore {
+			t.Errorf("after %+v, bot %d had nothing to do", request, holder+1)
+		}
+	}
+	c.addBot(noToken)
+	c.addBot(noToken)
+	move(firstGuest, frame.Conduct{Verb: frame.Claim}, firstGuest)
+	move(ownerBot, frame.Conduct{Verb: frame.GiveSeat, Node: 2, Member: c.bots[secondGuest].View().Joined.Member}, secondGuest)
+	c.mustDo(secondGuest, frame.Conduct{Verb: frame.Release, Node: 2})
+	c.waitUntil(firstGuest, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatRelay })
+	move(firstGuest, frame.Conduct{Verb: frame.Claim, Node: 2}, firstGuest)
+
+	if v := c.bots[ownerBot].View(); len(v.Actions) > 0 {
+		t.Errorf("the moves caused actions: %+v", v.Actions)
+	}
+	c.checkUndisturbed()
+}
+
 // testHangingUp checks that a node crashes when its tab ends the socket without a last message or a close frame. The node
 // of a tab that reconnects does not, and neither does that of a sleeping one, although both began earlier.
 func testHangingUp(t *testing.T, r Relay) {

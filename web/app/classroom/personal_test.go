@@ -173,6 +173,8 @@ func TestATabThatCannotCatchUpAfterUndoSaysSo(t *testing.T) {
 	p := b.Tabs[0]
 	p.Acted(func() { p.Actions.CrashOrRestart(2) })
 	p.Acted(func() { p.Classroom.OpenNode(1) })
+	pagetest.Expect(t, "the actions before the visitor has chosen", p.ActionsOf(0), "timeout n1; crash n2")
+	b.Tabs[1].PressNotice("Restart N1 and move it")
 	pagetest.Contains(t, "the handover", p.ActionsOf(0), "crash n1; restart n1")
 	for range 3 {
 		p.Acted(p.History.Undo)

@@ -65,7 +65,10 @@ func TestTheDialogOfAnOwnerShowsTheSettingsOfTheRoom(t *testing.T) {
 	press(t, p, "end")
 	pagetest.Expect(t, "the requests", len(r.Asked), 3)
 	press(t, p, "end")
-	want := []frame.Conduct{{Verb: frame.MakeOwner, Member: 2}, {Verb: frame.Claim, Node: 3}, {Verb: frame.Release, Node: 3}, {Verb: frame.End}}
+	want := []frame.Conduct{
+		{Verb: frame.MakeOwner, Member: 2}, {Verb: frame.Claim, Node: 3, Value: frame.WithoutRestart},
+		{Verb: frame.Release, Node: 3}, {Verb: frame.End},
+	}
 	if !slices.Equal(r.Asked, want) {
 		t.Errorf("the relay was asked for %+v, want %+v", r.Asked, want)
 	}
