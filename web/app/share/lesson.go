@@ -59,7 +59,12 @@ func (s *Share) LinkedName() string {
 
 // linkParameters returns what a link says about the sender's screen, without a leading separator.
 func (s *Share) linkParameters() string {
-	parameters := "t=" + scenario.FormatSpan(s.player.T()) + s.Stage.LinkParameter()
+	moment := s.player.T()
+	if s.IsInRoom { // the link lacks later actions, so its receiver would see another run from there on
+		moment = min(moment, s.linkEnd)
+	}
+
+	parameters := "t=" + scenario.FormatSpan(moment) + s.Stage.LinkParameter()
 	if w := s.Walkthrough; w != nil && !w.IsStall {
 		parameters += StepParameter + strconv.Itoa(w.Step)
 	}

@@ -56,6 +56,7 @@ type Share struct {
 	TitleField     forms.Field    // the title as it is being typed
 	SideIndex      int            // the side whose run is offered; 0 unless two runs are compared
 	Stage          scenario.Stage // the picture that links and figures show
+	IsInRoom       bool           // other tabs can act on the run while the dialog is open
 	Link           frame.Link
 	HasLink        bool // Link is ready
 	LinkError      string
@@ -72,10 +73,11 @@ type Share struct {
 	player       *player.Player
 	storage      player.Storage
 	origin       *Origin
-	storedOrigin *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
-	linksRefused bool       // the server creates no short links
-	isRenewing   bool       // the title has changed, and the links are being made again
-	afterRenewal func()     // what the visitor has asked for meanwhile; nil: nothing
+	linkEnd      consensus.Time // the moment up to which Link holds the run
+	storedOrigin *[2]string     // the address and the change flag that StoreOrigin wrote last; nil: none
+	linksRefused bool           // the server creates no short links
+	isRenewing   bool           // the title has changed, and the links are being made again
+	afterRenewal func()         // what the visitor has asked for meanwhile; nil: nothing
 }
 
 // New returns the dialog for the run of a player. It is closed at first.
@@ -120,6 +122,7 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 	if !s.isRenewing {
 		s.clearLinks()
 	}
+	s.linkEnd = until
 	title, side := s.Title, s.Side()
 	s.requestLinkOf(side, until, func(f frame.Link) {
 		if s.Title != title || s.Side() != side {
@@ -139,6 +142,14 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 		s.LinkError = why
 		s.HasLink, s.isRenewing = false, false
 	})
+}
+
+// NoteAction closes the dialog if another member's action belongs to the part of the run that the link holds. That happens
+// if the page's clock has run ahead of the room's.
+func (s *Share) NoteAction(at consensus.Time) {
+	if s.Lesson == nil && at < s.linkEnd {
+		s.IsOpen = false
+	}
 }
 
 func (s *Share) clearLinks() {
