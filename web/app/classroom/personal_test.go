@@ -174,12 +174,13 @@ func TestATabThatCannotCatchUpAfterUndoSaysSo(t *testing.T) {
 	p.Acted(func() { p.Actions.CrashOrRestart(2) })
 	p.Acted(func() { p.Classroom.OpenNode(1) })
 	pagetest.Expect(t, "the actions before the visitor has chosen", p.ActionsOf(0), "timeout n1; crash n2")
+	pagetest.Expect(t, "the run waits for that choice", p.Classroom.Room().Handover != nil, false)
 	b.Tabs[1].PressNotice("Restart N1 and move it")
 	pagetest.Contains(t, "the handover", p.ActionsOf(0), "crash n1; restart n1")
-	for range 3 {
+	for range 2 {
 		p.Acted(p.History.Undo)
 	}
-	pagetest.Expect(t, "the actions", p.ActionsOf(0), "timeout n1")
+	pagetest.Expect(t, "the actions", p.ActionsOf(0), "timeout n1; crash n2")
 	pagetest.Expect(t, "the seat", p.Classroom.Room().Status.Seats[0].State, frame.SeatRelay)
 	for _, tab := range b.Tabs {
 		pagetest.Contains(t, "the notices", tab.Notices(), "too long for N1")

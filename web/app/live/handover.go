@@ -10,7 +10,7 @@ import (
 )
 
 // Handover carries a run from the playground into a new room, and one of its nodes into a new tab. The room replays the
-// recording, the tab takes its node, and then the run plays on.
+// recording, and the run plays on once the tab has joined.
 type Handover struct {
 	Script string
 	At     consensus.Time // the moment from which the run continues
@@ -27,6 +27,7 @@ type Handover struct {
 
 // advanceHandover takes the next step that the state of the room allows.
 func (r *Room) advanceHandover() {
+	hasNodeInTab := slices.ContainsFunc(r.Status.Seats, func(s frame.Seat) bool { return s.Member != 0 })
 	switch h := r.Handover; {
 	case r.Status.State == frame.Lobby:
 		if !h.isRequested {
@@ -36,7 +37,7 @@ func (r *Room) advanceHandover() {
 	case h.Ready != nil:
 		h.Ready(true)
 		h.Ready = nil
-	case slices.ContainsFunc(r.Status.Seats, func(s frame.Seat) bool { return s.Member != 0 }):
+	case hasNodeInTab || len(r.Status.Members) > 1: // the new tab may have to ask the visitor for a restart
 		r.Handover = nil
 		r.SetPace(h.Speed)
 		r.SetPlaying(true)
