@@ -161,6 +161,7 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	author.pick("#draft-speed", "2")
 	author.Wait(`document.querySelector("#draft-command").value.includes("speed=2")`)
 	raft := strings.Fields(author.value("#draft-command"))[4]
+	captionLink, _, _ := strings.Cut(author.value("#draft-command-links"), "\n")
 	author.Leave()
 	local.Kill()
 
@@ -186,7 +187,8 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	}
 
 	paxos := `-view flow "` + filepath.Join(checkout, "web/app/figure/testdata/lost-accept.txt") + `"`
-	post := "# Post\n\n" + shell(strings.Replace(export, "LINK", raft, 1)) + "\n" + shell(strings.Replace(export, "LINK", paxos, 1))
+	post := "# Post\n\n" + shell(strings.Replace(export, "LINK", raft, 1)) + "\n" + captionLink + "\n\n"
+	post += shell(strings.Replace(export, "LINK", paxos, 1)) + strings.Repeat("\nA paragraph.\n", 30)
 	const icon = `transformHead: () => [["link", {rel: "icon", href: "data:,"}]],`
 	must(os.CopyFS(dir, fstest.MapFS{
 		".vitepress/config.mjs": {Data: []byte(`export default {base: "/a/b/",` + icon + code[0] + code[1] + `}`)},
@@ -222,6 +224,15 @@ func TestExtendedPostInVitePress(t *testing.T) {
 		reader.Wait(heard(id, "marker") + `.at(-1).marker === ` + heard(id, "ready") + `[0].markers`)
 	}
 	reader.Wait(heard("figure-mine", "ready") + `[0].view.includes("feed")`)
+
+	// A caption's link leaves its figure in view, although VitePress handles clicks on links too.
+	reader.Size(1366, 1000)
+	reader.Click(`a[data-parley-goto]`)
+	reader.Wait(heard("figure-mine", "marker") + `.at(-1).marker === 1`)
+	Eval[bool](reader, `new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+	if top := Eval[float64](reader, `document.getElementById("figure-mine").getBoundingClientRect().top`); top < -1 {
+		t.Errorf("after a click on a caption's link, the figure's top is at %.0f px", top)
+	}
 }
 
 func TestExtendedEditorKeepsASeekAndShowsItsError(t *testing.T) {
