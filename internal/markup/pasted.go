@@ -28,7 +28,7 @@ var autolinkEscaper = strings.NewReplacer("://", "&#58;//", "www.", "www&#46;", 
 // and no entity. Encoding these characters would not do: each site generator decodes entities at a moment of its own, and
 // some do so before they look for code.
 func inert(prose string) string {
-	text := []rune(strings.Map(lookAlike, prose))
+	text := []rune(strings.Map(lookAlike, signReplacer.Replace(prose)))
 	padded := slices.Concat([]rune{' '}, text, []rune{' '})
 
 	var b strings.Builder
@@ -59,6 +59,9 @@ func inert(prose string) string {
 	}
 	return b.String()
 }
+
+// signReplacer turns arrows and comparisons into single signs. A fullwidth bracket would tear them apart.
+var signReplacer = strings.NewReplacer("<->", "↔", "<=>", "⇔", "->", "→", "<-", "←", "=>", "⇒", ">=", "≥", "<=", "≤")
 
 // lookAlike returns the fullwidth form of a brace or an angle bracket, and a space for a line break or a control character.
 func lookAlike(c rune) rune {
