@@ -297,7 +297,7 @@ func runAndPrint(
 	}
 
 	src.printWarnings(stderr, skipped)
-	if err := notes.print(world, stderr); err != nil {
+	if err := notes.print(world, v.Status() == verdict.Failed, stderr); err != nil {
 		return nil, err
 	}
 

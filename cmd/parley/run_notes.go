@@ -29,8 +29,8 @@ func (n *runNotes) observe(e *trace.Event) {
 }
 
 // print prints a line for each guarantee that no longer applies.
-func (n *runNotes) print(world *sim.World, out io.Writer) error {
-	lost, err := poster.LostGuarantees(world, n.events)
+func (n *runNotes) print(world *sim.World, hasFailed bool, out io.Writer) error {
+	lost, err := poster.LostGuarantees(world, n.events, hasFailed)
 	for _, sentences := range lost {
 		fmt.Fprintln(out, sentences)
 	}

@@ -205,3 +205,23 @@ func pageOf(t *testing.T, text string) *view.Run {
 	}
 	return run
 }
+
+func TestUnreachableLogsAreBlamed(t *testing.T) {
+	const script = "nodes 3\nlog n1: 1 set x 1\nfor 500ms\n"
+	const mended = script + "log n2 term 1\nlog n3 term 1\n"
+	failures := 0
+	for seed := range 20 {
+		r := parley(script, "run", "-seed", fmt.Sprint(seed+1), "-")
+		isBlamed := strings.Contains(r.stderr, "No real run reaches these initial logs") && strings.Contains(r.stderr, "“log n2 term 1”")
+		if r.status == statusViolated {
+			failures++
+		}
+		if isBlamed != (r.status == statusViolated) {
+			t.Errorf("seed %d: status %d, and the notes are %q", seed+1, r.status, r.stderr)
+		}
+		parley(mended, "run", "-seed", fmt.Sprint(seed+1), "-").mustMatch(t, 0, "")
+	}
+	if failures == 0 {
+		t.Error("no run has failed")
+	}
+}

@@ -335,6 +335,14 @@ func formatLogCommand(command string) string {
 	return strings.ReplaceAll(strconv.Quote(command), "|", `\x7c`)
 }
 
+// LatestStoredTerm returns the highest term of an entry on the initial disks, or 0 if they have no entry.
+func (s *Setup) LatestStoredTerm() (latest consensus.Term) {
+	for _, disk := range s.Disks { // any order: the maximum is the same
+		record.VisitEntries(disk, func(e consensus.Entry) { latest = max(latest, e.Term) })
+	}
+	return latest
+}
+
 // VisitStoredCommands calls visit for each client command on the initial disks. No client
 // sends these commands during the run, so the trace does not contain their texts.
 func (s *Setup) VisitStoredCommands(visit func(client consensus.NodeID, seq uint32, command string)) {

@@ -18,13 +18,17 @@ func ViewOf(w *sim.World, events []trace.Event) (*view.Run, error) {
 
 // LostGuarantees returns an English explanation for each guarantee of the algorithm that no longer applies in w.
 // The texts are those that the page shows. events must include all events of w about actions, starts, roles and terms.
-func LostGuarantees(w *sim.World, events []trace.Event) (lost []string, err error) {
+// If the run has failed, the last text may say that its initial logs are to blame.
+func LostGuarantees(w *sim.World, events []trace.Event, hasFailed bool) (lost []string, err error) {
 	run, err := ViewOf(w, events)
 	if err != nil {
 		return nil, err
 	}
 	for _, guarantee := range narrate.LostGuarantees(run, run.CursorAt(w.Now())) {
 		lost = append(lost, guarantee.Label+". "+guarantee.Why)
+	}
+	if why := narrate.UnreachableLogs(run); hasFailed && why != "" {
+		lost = append(lost, why)
 	}
 	return lost, nil
 }

@@ -91,3 +91,9 @@ func TestTheAlarmOfAValueThatWasNotChosen(t *testing.T) {
 	p.AwaitVerdict()
 	pagetest.Contains(t, "the alarm", p.Notices(), "that value had not been chosen in this slot")
 }
+
+func TestTheAlarmBlamesUnreachableLogs(t *testing.T) {
+	const script = "nodes 3\nlog n1: 1 set x 1\n"
+	pagetest.Contains(t, "the notices", pagetest.PausedAt(t, script, 500*ms).Notices(), "No real run reaches these initial logs")
+	pagetest.Expect(t, "the notices of a run that passes", pagetest.PausedAt(t, script+"seed 2\n", 500*ms).Notices(), "")
+}

@@ -29,6 +29,39 @@ func LostGuarantees(run *view.Run, at view.Cursor) (lost []LostGuarantee) {
 	return slices.Concat(lost, guaranteesLostByOptions(run, st, warnings.On, risks), unmetConditions(run, warnings))
 }
 
+// UnreachableLogs explains why the algorithm is not to blame for a failure, if the initial logs have an entry of a term that
+// no quorum has reached. Its leader would have needed their votes. Otherwise it returns "".
+func UnreachableLogs(run *view.Run) string {
+	term := run.Setup.LatestStoredTerm()
+	if term == 0 {
+		return ""
+	}
+
+	// A run begins with the start of each node, which reports the term on its disk.
+	var reached consensus.NodeSet
+	starting, startEvents := consensus.None, 0
+	for ; startEvents < run.Len(); startEvents++ {
+		e := run.Event(startEvents)
+		if e.Kind == trace.Boot {
+			starting = e.Node
+		}
+		if e.T > 0 || e.Node != starting || e.Kind == trace.TimerFire {
+			break
+		}
+		if e.Kind == trace.Term && e.Term >= term {
+			reached.Add(e.Node)
+		}
+	}
+
+	quorums := run.Quorums(run.State(startEvents))
+	behind := quorums.Voters().Minus(reached).Members()
+	if quorums.CanElect(reached) || len(behind) == 0 {
+		return ""
+	}
+	line := "log " + scenario.FormatLog(run.Protocol, behind[0], &spec.Disk{Term: term})
+	return run.Lang.Get("promise.unreachable", "termword", run.TermWord(), "term", run.TermText(term), "line", line)
+}
+
 // unmetConditions returns linearizability if it needs certain options and consistency levels, and lacks some of them.
 func unmetConditions(run *view.Run, warnings verdict.Warnings) (lost []LostGuarantee) {
 	for _, invariant := range run.Protocol.Invariants {
