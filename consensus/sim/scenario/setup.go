@@ -307,6 +307,9 @@ func (p *parser) resolveProtocol() error {
 	if setup.Engine == PluginEngine {
 		p.protocol = p.catalog.PluginProtocol
 	}
+	if p.protocol == nil && strings.EqualFold(setup.Engine, "paxos") {
+		return p.errorAtSetting("engine", phrase.Format("write synod for single-decree Paxos, or multipaxos for Multi-Paxos"))
+	}
 	if p.protocol == nil {
 		return p.errorAtSetting("engine", phrase.Format("unknown engine {1}; the engines are{2}", quote(setup.Engine), names))
 	}

@@ -403,7 +403,8 @@ func TestParseForKnowsTheEngine(t *testing.T) {
 	known := scenario.Catalog{Protocols: []*spec.Protocol{&protocol}, Machines: []*consensus.MachineInfo{{Name: "kv"}, {Name: "lock"}}}
 	for _, c := range []struct{ text, want string }{
 		{"engine raft\nmachine lock\noption heartbeat 20ms\noption prevote on\noff raft.vote-once\nat 1s timeout n1 2\nat 1s option batch 7\nat 2s on raft.vote-once", ""},
-		{"\nengine paxos", `line 2: "engine paxos": unknown engine "paxos"; the engines are raft`},
+		{"\nengine abacus", `line 2: "engine abacus": unknown engine "abacus"; the engines are raft`},
+		{"engine paxos", `line 1: "engine paxos": write synod for single-decree Paxos, or multipaxos for Multi-Paxos`},
 		{"machine abacus", `line 1: "machine abacus": unknown state machine "abacus"; the state machines are kv lock`},
 		{"option beat 1", `line 1: "option beat 1": Raft has no option "beat"; it has heartbeat, prevote, batch`},
 		{"seed 1\noption heartbeat 2s", `line 2: "option heartbeat 2s": heartbeat must be 1ms to 1s, not 2s`},
