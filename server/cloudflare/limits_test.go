@@ -341,12 +341,7 @@ func TestExtendedFailedReplayIsLogged(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	want := id[:6] + " " + replayFailure + ", which begins again: the room's run no longer matches its record"
-	for deadline := time.Now().Add(waitMax); !strings.Contains(l.Log(), want); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("the log lacks %q:\n%s", want, l.Log())
-		}
-	}
+	awaitLog(t, l, id[:6]+" "+replayFailure+", which begins again: the room's run no longer matches its record")
 }
 
 // A room whose record cannot be read is kept for a while, and then removed without anybody's visit.

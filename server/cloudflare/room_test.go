@@ -218,9 +218,7 @@ func TestAMinuteOfHibernation(t *testing.T) {
 	lobby.do(0, frame.Conduct{Verb: frame.Claim, Node: 2})
 
 	for _, id := range []string{c.room, lobby.room} {
-		if !strings.Contains(l.Log(), "room "+id[:6]+" restored") {
-			t.Errorf("room %s has not hibernated", id[:6])
-		}
+		awaitLog(t, l, "room "+id[:6]+" restored") // so it has hibernated
 	}
 }
 
@@ -261,9 +259,7 @@ func TestExtendedTrap(t *testing.T) {
 	if err := v.VerifyReplay(); err != nil {
 		t.Error(err)
 	}
-	if !strings.Contains(l.Log(), "it was asked for") {
-		t.Error("nothing has failed")
-	}
+	awaitLog(t, l, "it was asked for") // so Go has failed
 }
 
 // failing returns a copy of the build whose program fails on request.
@@ -359,6 +355,7 @@ func TestAHundredRooms(t *testing.T) {
 	workerdMiB := (resident(t, l) - before) >> 20
 	all[0].undisturbed()
 	all[rooms-1].undisturbed()
+	awaitLog(t, l, "the rooms of this isolate take")
 	goMiB := 0
 	for _, line := range regexp.MustCompile(`the rooms of this isolate take (\d+) MiB`).FindAllStringSubmatch(l.Log(), -1) {
 		goMiB, _ = strconv.Atoi(line[1])
@@ -427,11 +424,7 @@ func TestAClosingSocketIsRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = ws.Close(websocket.StatusGoingAway, "")
-	for deadline := time.Now().Add(waitMax); !strings.Contains(l.Log(), "restored, with"); time.Sleep(time.Second / 10) {
-		if time.Now().After(deadline) {
-			t.Fatal("the room was not restored")
-		}
-	}
+	awaitLog(t, l, "restored, with")
 	if !strings.Contains(l.Log(), "restored, with 1 connections") || strings.Contains(l.Log(), "Error") {
 		t.Error("the connection was lost, or the object has failed")
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"parley/internal/scripttest"
 	"parley/internal/tier"
@@ -67,6 +68,16 @@ func start(t *testing.T) *Local {
 
 // replayFailure is what the Worker logs when the run of a stored room has to begin again.
 const replayFailure = "cannot replay its run"
+
+// awaitLog waits until the Worker's log has a text. A line can arrive later than the response that follows it.
+func awaitLog(t *testing.T, l *Local, text string) {
+	t.Helper()
+	for deadline := time.Now().Add(waitMax); !strings.Contains(l.Log(), text); time.Sleep(time.Second / 10) {
+		if time.Now().After(deadline) {
+			t.Fatalf("the log lacks %q:\n%s", text, l.Log())
+		}
+	}
+}
 
 // checkLog fails if a stored room did not replay, and shows the Worker's log after any failure.
 func checkLog(t *testing.T, l *Local) {
