@@ -30,10 +30,10 @@ func TestExtendedCreateKey(t *testing.T) {
 	p.Type("#room-key", "guess"+kb.Enter)
 	p.WaitText("#room-key-wrong", "did not accept")
 	p.Type("#room-key", key+kb.Enter)
-	p.WaitFor("#room-state")
+	p.WaitFor(inRoom)
 
 	createRoom()
-	p.WaitFor("#room-state")
+	p.WaitFor(inRoom)
 
 	Eval[bool](p, `(localStorage.setItem("parley.create-key", "of last year"), true)`)
 	createRoom()

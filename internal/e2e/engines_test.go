@@ -116,6 +116,7 @@ func TestExtendedOtherBrowsers(t *testing.T) {
 			p.do(`const name = document.querySelector("#room-name"); name.value = "Anna";
 				for (const type of ["input", "change"]) name.dispatchEvent(new Event(type, {bubbles: true}))`)
 			p.click(`#rooming [data-act="create"]`)
+			p.wait(`document.querySelector(` + quote(inRoom) + `)`)
 			p.click(`#rooming [data-act="start"]`)
 			p.wait(`document.querySelector('.roombar [data-act="pause"]')`)
 			p.do(chooseSpeed(tenthSpeed))

@@ -88,6 +88,7 @@ func TestExtendedClassOverPlainHTTP(t *testing.T) {
 	teacher.Click("#room")
 	teacher.Click("#room-class")
 	teacher.Type("#room-name", "Anna"+kb.Enter)
+	teacher.WaitFor(inRoom)
 	teacher.WaitText("#members", "Anna")
 	teacher.expectCopy("#room-copy", "#room-link")
 	teacher.pick("#room-asking", "2")

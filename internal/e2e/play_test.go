@@ -39,6 +39,7 @@ func TestExtendedClassPlays(t *testing.T) {
 	teacher.Type("#room-name", "Prof. Meyer")
 	teacher.Click(`#rooming [data-act="watch"]`)
 	Eval[bool](teacher, `(window.open = (address) => window.opened = {address, opener: 1}, true)`)
+	teacher.WaitFor(inRoom)
 	teacher.WaitFor(`#rooming [data-act="start"]`) // the buttons move when the state of the room arrives
 	teacher.Click(`#rooming [data-act="wall"]`)
 	teacher.Wait(`window.opened`)
@@ -104,7 +105,7 @@ func TestExtendedClassPlays(t *testing.T) {
 	teacher.Reload()
 	fay.Reload()
 	teacher.WaitFor(`.roombar [data-act="pause"]`) // still the owner
-	fay.Click("#card-on")
+	fay.Click(`.page[data-phase="running"] #card-on`)
 	fay.WaitText("#card .hints", "fay=1: acknowledged")
 	c.rest()
 }

@@ -19,6 +19,10 @@ func makeRoom(t *testing.T, s *Server) (*Page, string) {
 	return p, p.createRoom(s)
 }
 
+// inRoom matches the state of a room once the room's run is on the screen too. The run arrives after the room's buttons,
+// and the page ignores a click between its arrival and the next render (see page.Situation).
+const inRoom = `.page[data-phase="running"] #room-state`
+
 // createRoom creates a room in which the page runs N1, and returns the room's address on the site.
 func (p *Page) createRoom(s *Server) string {
 	p.t.Helper()
@@ -28,6 +32,7 @@ func (p *Page) createRoom(s *Server) string {
 	p.WaitText("#room-name-wrong", "Enter a name")
 	p.Click("#room-runs") // the page's own tab is a node too
 	p.Type("#room-name", "Anna"+kb.Enter)
+	p.WaitFor(inRoom)
 	p.WaitText(`#seats [data-seat="N1"]`, "You")
 	p.pick("#room-asking", "0") // a new room asks questions, and waits for answers
 	link := p.value("#room-link")
@@ -40,6 +45,7 @@ func (p *Page) createRoom(s *Server) string {
 // startRoom starts the room that the page owns, and speeds it up.
 func (p *Page) startRoom() {
 	p.t.Helper()
+	p.WaitFor(inRoom)
 	p.Click(`#rooming [data-act="start"]`)
 	p.WaitFor(`.roombar [data-act="pause"]`)
 	p.setSpeed(tenthSpeed)
@@ -59,7 +65,7 @@ func join(t *testing.T, s *Server, room, name, how string) *Page {
 		p.pick("#room-seat", node)
 	}
 	p.Click(`#rooming [data-act="` + how + `"]`)
-	p.WaitFor("#room-state")
+	p.WaitFor(inRoom)
 	return p
 }
 

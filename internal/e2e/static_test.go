@@ -210,7 +210,7 @@ func TestExtendedOwnLessonByCode(t *testing.T) {
 	ben.Wait(`location.href === ` + quote(host.URL+room))
 	ben.Type("#room-name", "Ben")
 	ben.Click(`#rooming [data-act="watch"]`)
-	ben.WaitFor("#room-state")
+	ben.WaitFor(inRoom)
 	anna.startRoom()
 	ben.WaitFor("#card .answers button")
 	anna.WaitFor(`.page[data-play="lead"]`)

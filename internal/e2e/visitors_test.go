@@ -179,7 +179,7 @@ func (w *visitor) open(place string) {
 		ben.Go(room)
 		ben.Type("#room-name", "Ben")
 		ben.Click(`#rooming [data-act="join"]`)
-		ben.WaitFor("#room-state")
+		ben.WaitFor(inRoom)
 		anna.Click(`#rooming [data-act="start"]`)
 		w.enter(anna, false)
 		w.home = room
