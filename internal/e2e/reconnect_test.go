@@ -8,8 +8,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"parley/internal/tier"
+	"parley/server/relay/bot"
 )
 
 // Behind a proxy that forwards no WebSockets, the new tab says why it waits. It gets its node once the proxy is mended.
@@ -36,6 +38,36 @@ func TestExtendedBlockedWebSockets(t *testing.T) {
 
 	isMended.Store(true)
 	tab.WaitText("#room-mine", "You are N")
+}
+
+// Chromium tells only the page that the network is gone or back, and the socket is in a worker.
+func TestExtendedANewNetworkGetsANewSocket(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: strings.TrimPrefix(Serve(t).URL, "http://")})
+	var sockets atomic.Int32
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Upgrade") != "" {
+			sockets.Add(1)
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(front.Close)
+	p, room := makeRoom(t, &Server{URL: front.URL})
+
+	// A message of the relay between the two events shows that the old socket works, so they may have to be repeated.
+	for deadline := time.Now().Add(patience); sockets.Load() < 2; time.Sleep(100 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatal("the tab has kept its old socket")
+		}
+		Eval[bool](p, `dispatchEvent(new Event("offline")) && dispatchEvent(new Event("online"))`)
+	}
+
+	// The new socket works, and the tab still has its node.
+	ben := bot.Join(bot.Config{URL: front.URL, Room: strings.TrimPrefix(room, "/r/"), Name: "Ben"})
+	t.Cleanup(ben.Leave)
+	p.WaitText("#members", "Ben")
+	p.WaitText(`#seats [data-seat="N1"]`, "You")
 }
 
 // Outside a room, nothing tells the page of a restart. It asks when the visitor returns to its window.

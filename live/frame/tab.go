@@ -24,6 +24,10 @@ const (
 	CloseHostGone     = 4016 // the worker that hosted a local room is gone
 )
 
+// CloseReconnect is the code with which a tab closes a socket that it is about to replace. Its nodes do not crash, however
+// long that takes.
+const CloseReconnect = 3000
+
 // ReconnectMillis is how long a tab that has hung up may take to reconnect before its nodes crash.
 const ReconnectMillis = 3_000
 

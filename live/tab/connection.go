@@ -34,8 +34,8 @@ const (
 	// pingMillisMax is the longest time between two pings, whatever the relay asks for. A ping that has no answer when the
 	// next one is due is how a tab notices that its network has died.
 	pingMillisMax = 2_000
-	// silenceMillisMax is how long the tab keeps a silent socket. A relay takes an earlier hang-up for a closed tab, and
-	// would crash its nodes.
+	// silenceMillisMax is how long the tab keeps a silent socket. If the close frame is lost, a relay takes an earlier
+	// hang-up for a closed tab, and crashes its nodes.
 	silenceMillisMax = 30_000
 )
 
@@ -105,7 +105,6 @@ const (
 	codeTooLarge      = 1009 // a message was too large
 	codeServerError   = 1011 // the relay has failed; the reason says how
 	codeTryAgainLater = 1013 // a limit of the relay is reached; the reason says which
-	codeReconnect     = 3000 // the tab will connect again; a browser may not send 1006
 	codeFirstOfParley = 4000 // the first code of package frame
 )
 
@@ -160,7 +159,7 @@ func (t *Tab) Wake() {
 	case connLost:
 		t.connect()
 	case connOpening, connHelloSent:
-		t.platform.Close(codeReconnect)
+		t.platform.Close(frame.CloseReconnect)
 		t.reconnectLater(noReason)
 	case connKnocking, connJoined:
 		t.handlePingAlarm()
@@ -196,7 +195,7 @@ func (t *Tab) handlePingAlarm() {
 	}
 	timer.silenceMillis += timer.intervalMillis
 	if timer.silenceMillis >= silenceMillisMax {
-		t.platform.Close(codeReconnect)
+		t.platform.Close(frame.CloseReconnect)
 		t.reconnectLater(noReason)
 		return
 	}
@@ -217,7 +216,7 @@ func (t *Tab) NetworkLost() {
 // at once, since the old socket may belong to another network.
 func (t *Tab) NetworkRestored() {
 	if t.connState == connJoined && t.pingTimer.isStalled {
-		t.platform.Close(codeReconnect)
+		t.platform.Close(frame.CloseReconnect)
 		t.reconnectLater(noReason)
 	}
 	if t.connState == connLost {
@@ -229,7 +228,7 @@ func (t *Tab) NetworkRestored() {
 func (t *Tab) reconnect(why string) {
 	t.platform.Report(why)
 	if t.isSocketOpen() {
-		t.platform.Close(codeReconnect)
+		t.platform.Close(frame.CloseReconnect)
 		t.reconnectLater(noReason)
 	}
 }

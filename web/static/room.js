@@ -36,7 +36,6 @@ globalThis.parleyRoomOf = (tab) => {
     }
 
     function connect(n, address) {
-        close(3000);
         number = n;
         try {
             socket = /^wss?:/.test(address) ? new WebSocket(address) : new LocalSocket(address);

@@ -1,8 +1,9 @@
 // A Web Worker that runs wasm/app as an engine or wasm/tools as a tester, and carries frames (package frame) between
 // it and the page.
 //
-// The page sends {program, role}, frames as ArrayBuffers, and {files} with the files of plugins. It receives
-// frames, which the program posts itself, and {failed, detail} when the program is lost. failed is "load" or "stopped".
+// The page sends {program, role}, frames as ArrayBuffers, {files} with the files of plugins, and {network}, which is
+// "online" or "offline". It receives frames, which the program posts itself, and {failed, detail} when the program is
+// lost. failed is "load" or "stopped".
 // {missing} is the URL of a script that failed to load while the engine keeps running.
 import {startInstance} from "./shared/instance.js";
 import {pluginImports, plugins} from "./worker/plugins.js";
@@ -38,6 +39,10 @@ self.onmessage = (event) => {
     }
     if ("files" in event.data) {
         plugins.files = event.data.files;
+        return;
+    }
+    if ("network" in event.data) {
+        dispatchEvent(new Event(event.data.network));
         return;
     }
     if (loading) {

@@ -237,6 +237,15 @@ func (b *Bot) Ping() { b.post((*platform)(b).Ping) }
 // ReportOnline signals that the network is back, so the bot connects at once.
 func (b *Bot) ReportOnline() { b.post(b.tab.NetworkRestored) }
 
+// SwitchToDeadNetwork signals that the network is gone and back, so the bot replaces its socket. No new one ever opens.
+func (b *Bot) SwitchToDeadNetwork() {
+	b.postAndWait(func() {
+		b.isStopped = true
+		b.tab.NetworkLost()
+		b.tab.NetworkRestored()
+	})
+}
+
 // Leave leaves the room with a normal close, and ends the bot.
 func (b *Bot) Leave() { b.shutDown(b.tab.Leave) }
 

@@ -21,6 +21,7 @@ const (
 	firstGuest = ownerBot + 1 + iota
 	secondGuest
 	thirdGuest
+	fourthGuest
 )
 
 // noToken is the token of a bot that joins as a new member.
@@ -302,20 +303,27 @@ func testMovingNodes(t *testing.T, r Relay) {
 	c.checkUndisturbed()
 }
 
-// testHangingUp checks that a node crashes when its tab ends the socket without a last message or a close frame. The node
-// of a tab that reconnects does not, and neither does that of a sleeping one, although both began earlier.
+// testHangingUp checks that a node crashes when its tab ends the socket without a last message or a close frame. The nodes
+// of tabs that sleep, reconnect or are replacing their socket do not, although these began earlier.
 func testHangingUp(t *testing.T, r Relay) {
-	c := r.openClassroom(t, 4, defaultScript)
+	c := r.openClassroom(t, 5, defaultScript)
 	c.playAtPace(100 * consensus.Millisecond)
 	c.awaitMoreEvents(ownerBot, 50)
+
 	wake := c.bots[firstGuest].Sleep()
 	defer wake()
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[firstGuest].State == frame.SeatAway })
+	c.bots[fourthGuest].SwitchToDeadNetwork()
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return !v.Room.Members[fourthGuest].Connected })
 	c.bots[secondGuest].BreakConnection()
+
 	c.killBot(thirdGuest)
 	v := c.waitUntil(ownerBot, func(v *bot.View) bool { return len(v.Actions) > 0 && v.Room.Seats[thirdGuest].State == frame.SeatGone })
 	if len(v.Actions) != 1 || !strings.HasSuffix(v.Actions[0].Line, "crash n4") || v.Actions[0].Why != frame.TabGone {
 		t.Errorf("the actions were %+v", v.Actions)
+	}
+	if seat := v.Room.Seats[fourthGuest]; seat.State != frame.SeatAway {
+		t.Errorf("the seat of the tab that is replacing its socket is %+v", seat)
 	}
 }
 

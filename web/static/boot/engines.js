@@ -117,6 +117,12 @@ function newEngine(role) {
         }
     });
 
+    // Chromium sends these events only to the page, but a room's socket is in the worker (room.js). In other
+    // browsers the worker gets them twice, which the tab ignores.
+    for (const network of ["online", "offline"]) {
+        addEventListener(network, () => worker?.postMessage({network}));
+    }
+
     return {
         start,
         stop,
