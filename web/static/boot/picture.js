@@ -19,11 +19,11 @@ const size = figure
         ? "low"
         : "wide";
 
-// pictureVariant names the picture that suits this window, such as "narrow-dark-zh".
-export function pictureVariant() {
+// pictureVariant names the picture that suits this window, such as "narrow-dark-zh", or the one of another shape.
+export function pictureVariant(shape = size) {
     const theme =
         document.documentElement.dataset.theme || (prefers("(prefers-color-scheme: dark)") ? "dark" : "light");
-    return `${size}-${theme}-${language}`;
+    return `${shape}-${theme}-${language}`;
 }
 
 // showTransport updates the clock, in milliseconds of the run, and the play button: "play", "pause" or "replay".
@@ -39,16 +39,16 @@ export async function showPicture() {
     if (reducesMotion) {
         return;
     }
-    const response = await fetchAsset(site.firstPictures[pictureVariant()], {priority: "high"});
+    // An upright tablet has a narrow stage too.
+    const shape = prefers("(orientation: portrait) and (max-width: 1099px)") ? "narrow" : size;
+    const response = await fetchAsset(site.firstPictures[pictureVariant(shape)], {priority: "high"});
     const drawing = await response.text();
     await parsed;
     if (response.ok && !programListens) {
         // otherwise the program was quicker
         const ring = document.getElementById("ring");
-        const box = ring.querySelector(`.${size}`).dataset.box; // through the middles of the outer nodes
         ring.innerHTML = drawing;
         ring.firstChild.classList.add("static");
-        ring.firstChild.setAttribute("viewBox", box);
         steer(ring.firstChild);
     }
 }

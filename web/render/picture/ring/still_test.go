@@ -30,7 +30,7 @@ func still(name string, w, h float64) string {
 	at := func(x, y string, p display.Point) string {
 		return " " + x + `="` + n(100*(p.X-left)/(right-left)) + `%" ` + y + `="` + n(100*(p.Y-top)/(bottom-top)) + `%"`
 	}
-	line(`<svg class="static `, name, `" data-box="`, n(left), " ", n(top), " ", n(right-left), " ", n(bottom-top), `" aria-hidden="true">`)
+	line(`<svg class="static `, name, `" aria-hidden="true">`)
 	for i, p := range l.Nodes {
 		for _, q := range l.Nodes[i+1:] {
 			line(`<line`, at("x1", "y1", p), at("x2", "y2", q), `/>`)
