@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -282,6 +283,35 @@ func TestCollision(t *testing.T) {
 	longer, err := Save(context.Background(), s, []byte("xone"), "")
 	if err != nil || len(longer) != idLengthMin+1 || !strings.HasPrefix(longer, id) {
 		t.Errorf("beside %s there is %s, %v", id, longer, err)
+	}
+}
+
+// No new ID ends in punctuation. One that an earlier version has stored still opens.
+func TestAnIDEndsInALetterOrDigit(t *testing.T) {
+	c := testConfig()
+	h, longer := mounted(t, c), 0
+	for i := range 200 {
+		content := []byte("x" + strconv.Itoa(i))
+		old := longestID(content)[:idLengthMin]
+		if err := c.Store.Put(t.Context(), old, content, ""); err != nil {
+			t.Fatal(err)
+		}
+		id, err := Save(t.Context(), c.Store, content, "")
+		if err != nil || strings.TrimRight(id, "-_") != id || !IsUsualID(old) || !IsUsualID(id) || IsUsualID(id+"a") {
+			t.Errorf("%s has become %s, %v", old, id, err)
+		}
+		if id == old {
+			continue
+		}
+		longer++
+		for _, id := range []string{old, id} {
+			if response, body := ask(h, "GET", "/s/"+id+".json", ""); response.StatusCode != http.StatusOK {
+				t.Errorf("%s: %s", id, body)
+			}
+		}
+	}
+	if longer == 0 {
+		t.Error("no hash has punctuation there")
 	}
 }
 

@@ -34,12 +34,15 @@ const (
 	// RecordingBytesMax is the largest size of a recording that is kept. It bounds both the body
 	// of the request and the link that is made from it.
 	RecordingBytesMax = 64 << 10
-	// idLengthMin is the length of nearly all IDs. It holds 66 bits: among a million links, the chance that two share an ID is
+	// idLengthMin is the length of 31 in 32 IDs. It holds 66 bits: among a million links, the chance that two share an ID is
 	// 1 in 100 million.
 	idLengthMin = 11
 	// idLengthMax is the length of an ID that holds the whole hash.
 	idLengthMax = 43
 )
+
+// punctuation has the characters in which no new ID ends. GitHub, for one, leaves a final "_" out of a pasted link.
+const punctuation = "-_"
 
 // Store keeps bytes under IDs. It is safe for concurrent use.
 type Store interface {
@@ -62,10 +65,18 @@ var (
 )
 
 // Save puts content into a store and returns its ID: the beginning of its hash, long enough to differ from all other
-// IDs. The error is that of Store.Put.
+// IDs, and to end in a letter or digit. The error is that of the store.
 func Save(ctx context.Context, s Store, content []byte, creator string) (id string, err error) {
 	hash := longestID(content)
 	for n := idLengthMin; n <= idLengthMax; n++ {
+		if strings.Contains(punctuation, hash[n-1:n]) {
+			// Earlier versions gave out this ID. If the operator has removed it, the run must not return under a longer one.
+			if _, err := s.Get(ctx, hash[:n]); err != nil && !errors.Is(err, ErrNotFound) {
+				return "", err
+			}
+			continue
+		}
+
 		if err = s.Put(ctx, hash[:n], content, creator); !errors.Is(err, ErrIDTaken) {
 			return hash[:n], err
 		}
@@ -79,8 +90,14 @@ func isID(s string) bool {
 	return len(s) >= idLengthMin && len(s) <= idLengthMax && strings.Trim(s, base64URL) == ""
 }
 
-// IsUsualID reports whether a string has the form and the length of nearly all IDs.
-func IsUsualID(s string) bool { return len(s) == idLengthMin && isID(s) }
+// IsUsualID reports whether a string has the form and the length of an ID that has met no collision.
+func IsUsualID(s string) bool {
+	if !isID(s) {
+		return false
+	}
+	skippedEndings := s[idLengthMin-1 : len(s)-1]
+	return strings.Trim(skippedEndings, punctuation) == ""
+}
 
 // MatchesID reports whether an ID belongs to this content. The handler checks everything that a store
 // returns, so that a damaged store never shows another run.

@@ -132,3 +132,20 @@ func TestAStoreEqualsItsFiles(t *testing.T) {
 		}
 	}
 }
+
+// Earlier versions gave out IDs that end in punctuation. If such a link is removed, its run gets no longer ID either.
+func TestARemovedLinkStaysRemoved(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir, 2)
+	content := []byte("run 14")
+	if id, err := links.Save(t.Context(), s, content, ""); id != "lFxSKNoEaj_n" {
+		t.Fatalf("the ID is %q, %v", id, err)
+	}
+
+	if err := os.WriteFile(filepath.Join(dir, "removed", "lFxSKNoEaj_"), nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if id, err := links.Save(t.Context(), s, content, ""); !errors.Is(err, links.ErrRemoved) {
+		t.Errorf("after its removal, the run gets the ID %q, %v", id, err)
+	}
+}
