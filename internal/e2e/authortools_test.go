@@ -189,6 +189,7 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	paxos := `-view flow "` + filepath.Join(checkout, "web/app/figure/testdata/lost-accept.txt") + `"`
 	post := "# Post\n\n" + shell(strings.Replace(export, "LINK", raft, 1)) + "\n" + captionLink + "\n\n"
 	post += shell(strings.Replace(export, "LINK", paxos, 1)) + strings.Repeat("\nA paragraph.\n", 30)
+	post += "\n" + `**[the run](/a/b/figures/mine.html){target="_self"}**` + "\n"
 	const icon = `transformHead: () => [["link", {rel: "icon", href: "data:,"}]],`
 	must(os.CopyFS(dir, fstest.MapFS{
 		".vitepress/config.mjs": {Data: []byte(`export default {base: "/a/b/",` + icon + code[0] + code[1] + `}`)},
@@ -232,6 +233,20 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	Eval[bool](reader, `new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
 	if top := Eval[float64](reader, `document.getElementById("figure-mine").getBoundingClientRect().top`); top < -1 {
 		t.Errorf("after a click on a caption's link, the figure's top is at %.0f px", top)
+	}
+
+	// Without the script, the poster leads to the figure's page, which VitePress does not know. So does the manual's link.
+	reader.Expect("embed.js")
+	reader.refuse("*/embed.js")
+	for _, link := range []string{"#figure-mine img", `.vp-doc strong a`} {
+		reader.Go("/")
+		reader.Wait(`document.querySelector("#app").__vue_app__`)
+		reader.Click(`a[href*="consensus"]`)
+		reader.Click(link)
+		reader.WaitFor("#ring, .NotFound")
+		if Eval[bool](reader, `!!document.querySelector(".NotFound")`) {
+			t.Errorf("%s leads to VitePress's 404 page", link)
+		}
 	}
 }
 
