@@ -28,6 +28,11 @@ var autolinkEscaper = strings.NewReplacer("://", "&#58;//", "www.", "www&#46;", 
 // and no entity. Encoding these characters would not do: each site generator decodes entities at a moment of its own, and
 // some do so before they look for code.
 func inert(prose string) string {
+	// In index<-1, the minus belongs to the number, so the two characters must not become an arrow.
+	for _, digit := range "0123456789" {
+		prose = strings.ReplaceAll(prose, "<-"+string(digit), "＜-"+string(digit))
+	}
+
 	text := []rune(strings.Map(lookAlike, signReplacer.Replace(prose)))
 	padded := slices.Concat([]rune{' '}, text, []rune{' '})
 
@@ -61,7 +66,12 @@ func inert(prose string) string {
 }
 
 // signReplacer turns arrows and comparisons into single signs. A fullwidth bracket would tear them apart.
-var signReplacer = strings.NewReplacer("<->", "↔", "<=>", "⇔", "->", "→", "<-", "←", "=>", "⇒", ">=", "≥", "<=", "≤")
+// The first match wins, so longer signs come first.
+var signReplacer = strings.NewReplacer(
+	">=<", ">=<", // <a>=<b> compares two tuples, and has no ≥
+	"<-->", "⟷", "<==>", "⟺", "-->", "⟶", "<--", "⟵", "==>", "⟹", "<==", "⟸",
+	"<->", "↔", "<=>", "⇔", "->", "→", "<-", "←", "=>", "⇒", ">=", "≥", "<=", "≤",
+)
 
 // lookAlike returns the fullwidth form of a brace or an angle bracket, and a space for a line break or a control character.
 func lookAlike(c rune) rune {
