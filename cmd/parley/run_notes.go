@@ -19,7 +19,8 @@ type runNotes struct {
 func (n *runNotes) observe(e *trace.Event) {
 	switch e.Kind {
 	case trace.Boot, trace.Crash, trace.Role, trace.Term, trace.Added,
-		trace.Wipe, trace.Operate, trace.Option, trace.Clock, trace.Manual, trace.Refused:
+		trace.Wipe, trace.Operate, trace.Option, trace.Clock, trace.Manual, trace.Refused,
+		trace.Switch, trace.Byzantine, trace.Lie:
 		n.events = append(n.events, *e)
 	case trace.TimerFire:
 		if e.ID != 0 { // an action of the script has fired the timer

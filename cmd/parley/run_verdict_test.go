@@ -212,7 +212,7 @@ func TestUnreachableLogsAreBlamed(t *testing.T) {
 	failures := 0
 	for seed := range 20 {
 		r := parley(script, "run", "-seed", fmt.Sprint(seed+1), "-")
-		isBlamed := strings.Contains(r.stderr, "No real run reaches these initial logs") && strings.Contains(r.stderr, "“log n2 term 1”")
+		isBlamed := strings.Contains(r.stderr, "No real run reaches these initial logs") && strings.Contains(r.stderr, "be at least 1.")
 		if r.status == statusViolated {
 			failures++
 		}
@@ -223,5 +223,18 @@ func TestUnreachableLogsAreBlamed(t *testing.T) {
 	}
 	if failures == 0 {
 		t.Error("no run has failed")
+	}
+}
+
+func TestUnreachableLogsExcuseNoOtherCause(t *testing.T) {
+	const script = "nodes 3\nlog n1: 1 set x 1\nfor 500ms\n"
+	for _, cause := range []string{
+		"off raft.vote-once", "at 1ms off raft.vote-once", "off raft.vote-once\nat 1ms on raft.vote-once",
+		"at 1ms wipe n2", "at 1ms lie n2 vote-twice", "at 205ms lie 3", "option local-reads 1\nat 1ms option local-reads 0",
+	} {
+		r := parley(script+cause, "run", "-")
+		if r.status != statusViolated || strings.Contains(r.stderr, "No real run") {
+			t.Errorf("%s: status %d, and the notes are %q", cause, r.status, r.stderr)
+		}
 	}
 }

@@ -24,10 +24,11 @@ func LostGuarantees(w *sim.World, events []trace.Event, hasFailed bool) (lost []
 	if err != nil {
 		return nil, err
 	}
-	for _, guarantee := range narrate.LostGuarantees(run, run.CursorAt(w.Now())) {
+	now := run.CursorAt(w.Now())
+	for _, guarantee := range narrate.LostGuarantees(run, now) {
 		lost = append(lost, guarantee.Label+". "+guarantee.Why)
 	}
-	if why := narrate.UnreachableLogs(run); hasFailed && why != "" {
+	if why := narrate.UnreachableLogs(run, now); hasFailed && why != "" {
 		lost = append(lost, why)
 	}
 	return lost, nil

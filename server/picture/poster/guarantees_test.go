@@ -35,6 +35,9 @@ func TestUnreachableLogs(t *testing.T) {
 		}
 		p := algorithm.Protocol
 		setup := "engine " + p.Name + "\nnodes 5\n"
+		if p.Name == "primary-backup" {
+			setup += "option votes 3\n" // by default, a backup needs no quorum
+		}
 		isBlamed := func(disks map[consensus.NodeID][]byte) bool {
 			w := start(t, setup, disks)
 			w.RunUntil(consensus.Second, 0)
@@ -58,8 +61,8 @@ func TestUnreachableLogs(t *testing.T) {
 				t.Errorf("%s, seed %d: the disks of a real run are called unreachable", p.Name, seed)
 			}
 			survivor := consensus.NodeID(1 + seed%5)
-			needsVotes := p.Name != "primary-backup" // by default, a backup promotes itself
-			if isBlamed(map[consensus.NodeID][]byte{survivor: disks[survivor]}) != needsVotes {
+			isOnlyCause := p.Name != "primary-backup" && p.Name != "synod" // one fails by itself, the other has ballots per slot
+			if isBlamed(map[consensus.NodeID][]byte{survivor: disks[survivor]}) != isOnlyCause {
 				t.Errorf("%s, seed %d: the disk of %v alone is judged wrongly", p.Name, seed, survivor)
 			}
 		}

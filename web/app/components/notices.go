@@ -113,7 +113,7 @@ func violationNotice(p *page.Page, s *player.Side, violation narrate.Violation) 
 		jumpLabel = texts.Get("notice.jump")
 	}
 	text := texts.Get("notice.violation", "name", violation.Name, "text", violation.Text, "time", wording.Clock(&s.Run, violation.T))
-	text = texts.Join(text, narrate.UnreachableLogs(&s.Run))
+	text = texts.Join(text, narrate.UnreachableLogs(&s.Run, s.Run.CursorAfter(violation.Event)))
 	return Notice{
 		Kind: "violation", AriaRole: "alert",
 		Text:        p.Player.WithSideTitle(s, cmp.Or(violation.Trap.Sentence, text)),

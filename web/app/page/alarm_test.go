@@ -97,3 +97,36 @@ func TestTheAlarmBlamesUnreachableLogs(t *testing.T) {
 	pagetest.Contains(t, "the notices", pagetest.PausedAt(t, script, 500*ms).Notices(), "No real run reaches these initial logs")
 	pagetest.Expect(t, "the notices of a run that passes", pagetest.PausedAt(t, script+"seed 2\n", 500*ms).Notices(), "")
 }
+
+// Figure 8 of the Raft paper shows no current terms. With or without them, the rule that is off causes the violation.
+func TestUnreachableLogsExcuseNoRule(t *testing.T) {
+	const asPrinted = `nodes 5
+clients 0
+latency 10ms jitter 0s disk 1ms
+option election-timeout-min 10s
+option election-timeout-max 20s
+option heartbeat 200ms
+option max-entries 1
+off raft.noop-at-start
+off raft.commit-only-current-term
+log n1: 1 set x 1 | 2 set x 2
+log n2: 1 set x 1 | 2 set x 2
+log n3: 1 set x 1
+log n4: 1 set x 1
+log n5: 1 set x 1 | 3 set x 3
+for 600ms
+at 5ms partition n1 n2 n3 | n4 n5
+at 6ms timeout n1
+at 10ms timeout n1
+at 100ms crash n1
+at 100ms heal all
+at 110ms timeout n5
+at 200ms timeout n5
+`
+	for _, script := range []string{asPrinted, strings.ReplaceAll(asPrinted, ": 1 set", " term 3: 1 set")} {
+		notices := pagetest.PausedAt(t, script, 600*ms).Notices()
+		if !strings.Contains(notices, "State Machine Safety") || strings.Contains(notices, "No real run") {
+			t.Errorf("the notices are %q", notices)
+		}
+	}
+}

@@ -29,11 +29,12 @@ func LostGuarantees(run *view.Run, at view.Cursor) (lost []LostGuarantee) {
 	return slices.Concat(lost, guaranteesLostByOptions(run, st, warnings.On, risks), unmetConditions(run, warnings))
 }
 
-// UnreachableLogs explains why the algorithm is not to blame for a failure, if the initial logs have an entry of a term that
-// no quorum has reached. Its leader would have needed their votes. Otherwise it returns "".
-func UnreachableLogs(run *view.Run) string {
+// UnreachableLogs explains why the algorithm is not to blame for a failure at a moment, if the initial logs have an entry
+// of a term that no quorum has reached. Its leader would have needed their votes. Otherwise it returns "", and also if the
+// failure may have another cause.
+func UnreachableLogs(run *view.Run, at view.Cursor) string {
 	term := run.Setup.LatestStoredTerm()
-	if term == 0 {
+	if term == 0 || run.Protocol.SlotCommand != "" { // in single-decree Paxos, each slot has its own ballots
 		return ""
 	}
 
@@ -54,12 +55,27 @@ func UnreachableLogs(run *view.Run) string {
 	}
 
 	quorums := run.Quorums(run.State(startEvents))
-	behind := quorums.Voters().Minus(reached).Members()
-	if quorums.CanElect(reached) || len(behind) == 0 {
+	isReachable := quorums.CanElect(reached) || quorums.Voters().Minus(reached).Len() == 0
+	if isReachable || mayFailOtherwise(run, at) {
 		return ""
 	}
-	line := "log " + scenario.FormatLog(run.Protocol, behind[0], &spec.Disk{Term: term})
-	return run.Lang.Get("promise.unreachable", "termword", run.TermWord(), "term", run.TermText(term), "line", line)
+	return run.Lang.Get("promise.unreachable", "termword", run.TermWord(), "term", run.TermText(term))
+}
+
+// mayFailOtherwise reports whether anything but the initial logs can explain a failure at a moment.
+func mayFailOtherwise(run *view.Run, at view.Cursor) bool {
+	if !run.Protocol.IsSafe() || len(LostGuarantees(run, at)) > 0 {
+		return true
+	}
+
+	// The present state is not enough: the damage stays when a rule is back on, or an option is safe again.
+	for i := range at.Events {
+		switch run.Event(i).Kind {
+		case trace.Switch, trace.Option, trace.Byzantine, trace.Lie:
+			return true
+		}
+	}
+	return false
 }
 
 // unmetConditions returns linearizability if it needs certain options and consistency levels, and lacks some of them.
