@@ -116,9 +116,6 @@ func (r *Room) allowCrash(m *member) bool {
 	if m.isOwner {
 		return true
 	}
-	if r.isRecordingNearlyFull() {
-		return false
-	}
 	return m.crashBucket.Take(int64(r.now), crashRate, 1) == 0
 }
 
