@@ -156,7 +156,7 @@ func TestExtendedToolsLoadOnDemand(t *testing.T) {
 	s, asked, release := without(t, "tools.", Serve(t))
 	p := New(t, s)
 	p.Go("/")
-	p.Wait(drawn)
+	p.elect() // a request that follows the first drawing has arrived by then
 	if len(asked) > 0 {
 		t.Error("the page requested the tools before it needed them")
 	}

@@ -5,14 +5,18 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"parley/internal/tier"
 )
 
 // chromium returns the program of the full browser.
@@ -28,6 +32,29 @@ func findChromium(preferred ...string) (string, error) {
 		return "", fmt.Errorf("find a browser: %w\n%s", err, &messages)
 	}
 	return strings.TrimSpace(string(path)), nil
+}
+
+// Debian's headless shell is a script that starts the browser without exec. The probe has to stop both.
+func TestTheProbeLeavesNoBrowser(t *testing.T) {
+	tier.Basic.Require(t)
+	wrapper := filepath.Join(t.TempDir(), "browser")
+	const script = "#!/bin/sh\nsh -c 'echo DevTools listening; exec sleep 60'\nexit\n"
+	reader, writer, err := os.Pipe()
+	if err = errors.Join(err, os.WriteFile(wrapper, []byte(script), 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+
+	// Every process inherits the pipe, so it ends with the last of them.
+	probe := exec.Command(filepath.Join(Top(), ".ci", "chromium"))
+	probe.Env = append(os.Environ(), "PARLEY_CHROMIUM="+wrapper)
+	probe.ExtraFiles = []*os.File{writer}
+	if err := errors.Join(probe.Run(), writer.Close(), reader.SetDeadline(time.Now().Add(20*time.Second))); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := io.ReadAll(reader); err != nil {
+		t.Errorf("the browser is still running: %v", err)
+	}
 }
 
 // Pages follow the desktop's settings, so every browser gets English, UTC and a light theme. A test can override them for its page.
