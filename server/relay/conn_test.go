@@ -148,7 +148,14 @@ func TestTheLimitOfAQueue(t *testing.T) {
 // A queue that was long once holds little memory afterwards, even if it never becomes empty.
 func TestAQueueShrinks(t *testing.T) {
 	c := &conn{queue: make([]outgoingMessage, 30_000)}
-	array := weak.Make(&c.queue[0])
+	c.queue[0].data = make([]byte, 1000)
+	array, data := weak.Make(&c.queue[0]), weak.Make(&c.queue[0].data[0])
+	c.removeFirst()
+	runtime.GC()
+	if data.Value() != nil {
+		t.Error("the queue still holds a message that has left it")
+	}
+
 	for len(c.queue) > 3 {
 		c.removeFirst()
 	}
@@ -181,6 +188,12 @@ func TestAMessageCountsUntilItIsWritten(t *testing.T) {
 	c.enqueue(outgoingMessage{data: make([]byte, 50)})
 	beingWritten, _ := c.dequeue()
 	c.abort(&room.Closure{})
+	if socket.SetDeadline(time.Time{}) == nil {
+		t.Error("the socket is still open, so the writer could wait forever")
+	}
+
+	c.dropQueue() // as the end of every connection does
+	c.enqueue(outgoingMessage{data: make([]byte, 7)})
 	if c.relay.usage.queuedBytes.Total() != beingWritten.size() {
 		t.Errorf("%d bytes count, and the writer holds %d", c.relay.usage.queuedBytes.Total(), beingWritten.size())
 	}

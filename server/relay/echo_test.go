@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"strings"
+	"time"
 
 	"parley/live/room"
 )
@@ -23,6 +24,8 @@ type echo struct {
 	size   int           // what Stats tells beside the record
 	hoard  [][]byte      // of which Stats does not tell
 	enter  room.RealTime // when it is over if nobody has come in; 0: not because of that
+
+	accessChanges int
 }
 
 func (e *echo) all(frame []byte) {
@@ -44,6 +47,8 @@ func (e *echo) Receive(now room.RealTime, p room.Peer, b []byte) {
 	case word == "!work":
 		e.effort += 1 << 30
 		e.all([]byte("worked"))
+	case word == "!slow": // only with a fake clock
+		time.Sleep(2 * time.Duration(room.SliceTime))
 	case word == "!rename":
 		e.title, e.dirty = "Renamed", true
 		e.all([]byte("renamed"))
@@ -102,7 +107,10 @@ func (e *echo) NextTickTime() (room.RealTime, bool) {
 }
 func (e *echo) Stop(room.RealTime) []byte { return append([]byte{}, e.record...) }
 func (e *echo) Stats() room.Stats {
-	return room.Stats{Events: len(e.record), MemoryBytes: 1 + len(e.record) + e.size, Retention: 24 * room.Hour, Disposable: string(e.record) == "solo"}
+	return room.Stats{
+		Events: len(e.record), MemoryBytes: 1 + len(e.record) + e.size, Retention: 24 * room.Hour,
+		Disposable: string(e.record) == "solo", AccessChanges: e.accessChanges,
+	}
 }
 func (e *echo) IsOver(now room.RealTime) bool { return e.over || e.enter != 0 && now >= e.enter }
 func (e *echo) About() room.About {

@@ -43,6 +43,12 @@ func TestWhatCountsAsEffort(t *testing.T) {
 			r.handleEvent(connEvent{kind: eventPing, conn: new(conn)})
 			r.endSlice(r.takeEffort(0))
 		}},
+		"restored records": {6, func(r *runner) { r.entry.recordBytes = 1 << 20; r.restore() }},
+		"small frames": {16_666, func(r *runner) {
+			r.connByPeer = map[room.Peer]*conn{1: {relay: r.relay}}
+			r.deliver(room.Out{Peer: 1, Frame: []byte("x")})
+			r.endSlice(r.takeEffort(0))
+		}},
 		"sent bytes": {49, func(r *runner) {
 			r.connByPeer = map[room.Peer]*conn{1: {relay: r.relay}}
 			r.deliver(room.Out{Peer: 1, Frame: make([]byte, 1<<20)})

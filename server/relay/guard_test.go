@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/coder/websocket"
 
@@ -60,6 +61,9 @@ func TestTheGuardEvictsTheLargestRoom(t *testing.T) {
 	r := newAwakeRooms(1000)
 	class, large, hoarder := r.open("192.0.2.1", 10), r.open("192.0.2.2", 100), r.open("192.0.2.3", 1)
 	hoarder.newAllocBytes.Store(200)
+	for range 50 { // so that the order of a map cannot be right by chance
+		r.open("192.0.2.4", 1)
+	}
 	if r.evictIfOverLimit(300, 300) != nil || r.lowOnMemory {
 		t.Error("the guard acts within the limit")
 	}
@@ -68,4 +72,43 @@ func TestTheGuardEvictsTheLargestRoom(t *testing.T) {
 			t.Errorf("room %d is not the next to sleep", i)
 		}
 	}
+}
+
+// A relay over its limit evicts its rooms by itself. Each is stored and freed before the next one has to go.
+func TestTheGuardRunsByItself(t *testing.T) {
+	collections := func() int { return readMetrics("/gc/cycles/forced:gc-cycles")[0] }
+	store := new(gate)
+	withFakeClock(t, Config{Store: store, Limits: limits(func(l *Limits) { l.ProgramMemoryBytes = 1 })}, func(b *bench) {
+		store.begun, store.let = make(chan bool, 2), make(chan bool)
+		defer close(store.let)
+		id, unused := b.create(), b.create()
+		one, largest := b.enter(id, ""), b.runnerOf(id)
+		one.say("!unsaved")
+		one.expect("noted")
+		largest.newAllocBytes.Store(1 << 30)
+
+		advance(3 * memoryCheckInterval)
+		if _, err := b.relay.Find(b.Context(), unused); err != nil || len(store.begun) != 1 {
+			b.Fatalf("%d rooms are being stored, and the smaller one is found with %v", len(store.begun), err)
+		}
+
+		before := collections()
+		store.let <- true
+		one.closedNext(1013, "no memory")
+		synctest.Wait()
+		if _, record, _ := b.relay.readRoom(id); string(record) != "*" || largest.logic != nil || collections() == before {
+			b.Errorf("the room has stored %q, or its memory was not freed", record)
+		}
+
+		advance(memoryCheckInterval)
+		if _, err := b.relay.Find(b.Context(), unused); err == nil {
+			b.Error("a room that nobody has entered outlives its eviction")
+		}
+
+		before = collections()
+		advance(gcInterval)
+		if collections() == before {
+			b.Error("an idle relay collects no garbage, so it keeps refusing rooms")
+		}
+	})
 }

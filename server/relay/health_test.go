@@ -43,6 +43,9 @@ func TestHealthFollowsTheStore(t *testing.T) {
 		if err := r.CheckHealth(); !errors.Is(err, roomhttp.ErrStorage) {
 			t.Errorf("a write hangs: got %v", err)
 		}
+		if hanging := r.probe; r.CheckHealth() == nil || r.probe != hanging {
+			t.Error("writes pile up behind one that hangs")
+		}
 		close(store.results)
 	})
 }

@@ -94,3 +94,10 @@ func TestAFullRoomBehindOneAddressMayKeepReconnecting(t *testing.T) {
 		}
 	}
 }
+
+// The other tests of these limits set their own.
+func TestByDefaultOneClientGetsOnlyAPart(t *testing.T) {
+	if l := DefaultLimits().FitToMemory(400 << 20); l.RoomsPerClient > l.Rooms/2 || l.ConnsPerClient > l.Connections/2 {
+		t.Errorf("one client may have more than half of the rooms or connections: %+v", l)
+	}
+}

@@ -41,6 +41,7 @@ func TestMemoryCaps(t *testing.T) {
 		t.Error("a visitor may not take a whole quarter")
 	}
 	student.reportMemory(51)
+	student.reportMemory(52) // a room is evicted only once
 	class.reportMemory(200)
 	if class.evictionClosure != nil || student.evictionClosure != room.CloseNoMemory {
 		t.Errorf("above the quarter, the class is told %v and the pupil %v", class.evictionClosure, student.evictionClosure)
@@ -68,6 +69,7 @@ func TestPerClientMemoryLimit(t *testing.T) {
 	two.say("!grow")
 	two.expect("grown", "full") // its run is ended
 	two.closed(frame.CloseRunTooLarge, "more memory")
+	b.dial(second, nil).closedNext(frame.CloseRunTooLarge, "more memory")
 	b.enter(first, "abc") // it has only slept
 }
 

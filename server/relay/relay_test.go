@@ -5,9 +5,10 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
-	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/server/roomhttp"
 )
@@ -31,27 +32,32 @@ func TestAPanicEndsOneRoomOnly(t *testing.T) {
 	}
 }
 
-// TestExtendedStop checks that those in a room are told, that it is stored, and that nobody comes
-// in any more.
-func TestExtendedStop(t *testing.T) {
-	tier.Extended.Require(t)
-	t.Parallel() // the relay waits for clients that do not answer
-	b := start(t, Config{})
-	id := b.create()
-	all := make([]*client, 10)
-	for i := range all {
-		all[i] = b.enter(id, "")
-	}
-	if err := b.relay.Stop(context.Background()); err != nil {
-		t.Error(err)
-	}
-	for _, c := range all {
-		c.closed(1012, "is restarting")
-	}
-	b.dial(id, nil).closed(1012, "is restarting")
-	if _, err := b.relay.Create(context.Background(), "a client", "", "script"); !errors.Is(err, roomhttp.ErrStopping) {
-		t.Errorf("a new room: %v", err)
-	}
+// TestStop checks that those in a room are told, that the relay does not wait forever for them, and that nobody comes in
+// any more.
+func TestStop(t *testing.T) {
+	withFakeClock(t, Config{}, func(b *bench) {
+		id := b.create()
+		one := b.enter(id, "")
+		b.dial(id, nil) // this one never reads
+		var reader sync.WaitGroup
+		defer reader.Wait()
+		reader.Go(func() { one.closed(1012, "is restarting") })
+
+		ctx, cancel := context.WithTimeout(b.Context(), DefaultLimits().CloseTimeout+time.Second)
+		defer cancel()
+		if err := b.relay.Stop(ctx); err != nil {
+			b.Error(err)
+		}
+
+		late := b.dial(id, nil)
+		if n := b.relay.usage.connections.Total(); n > 0 {
+			b.Errorf("the relay has admitted %d connections", n)
+		}
+		late.closedNext(1012, "is restarting")
+		if _, err := b.relay.Create(b.Context(), "a client", "", "script"); !errors.Is(err, roomhttp.ErrStopping) {
+			b.Errorf("a new room: %v", err)
+		}
+	})
 }
 
 // TestMetrics reads the figures.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/limit"
 	"parley/live/frame"
 	"parley/live/room"
 	"parley/server/roomhttp"
@@ -140,5 +141,35 @@ func TestDisposableRoomsGiveWay(t *testing.T) {
 		if _, err := b.relay.Find(t.Context(), try.removes); err == nil {
 			t.Errorf("request %d did not remove the room that was empty longest", i)
 		}
+	}
+}
+
+// A client at its quota loses its oldest disposable room even if the relay has space, and is no longer charged for it.
+func TestARoomThatGivesWayStopsCounting(t *testing.T) {
+	r, creator := newAwakeRooms(1<<20), limit.ClientOf("school")
+	quota := r.config.Limits.RoomsPerClient
+	var entries []*roomEntry
+	for i := range quota {
+		e := r.open("school", 1).entry
+		e.runner, e.Disposable, e.Saved = nil, true, room.RealTime(i)
+		entries = append(entries, e)
+	}
+
+	if err := r.admitRoom(creator); err != nil || r.rooms[entries[0].id] != nil {
+		t.Errorf("the oldest room has not given way: %v", err)
+	}
+	if rooms, bytes := r.usage.rooms.Of(creator), r.usage.memory.Of(creator); rooms != quota-1 || bytes != quota-1 {
+		t.Errorf("the client is charged for %d rooms and %d bytes, want %d of each", rooms, bytes, quota-1)
+	}
+}
+
+// Scripts are loaded one at a time. A client that hangs up while it waits does not get around that.
+func TestACanceledRequestCreatesNoRoom(t *testing.T) {
+	b := start(t, Config{})
+	b.relay.creating.TryAcquire(1)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := b.relay.Create(ctx, "a client", "", "script"); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v", err)
 	}
 }

@@ -25,6 +25,7 @@ type bench struct {
 	*testing.T
 	relay *Relay
 	url   string // ws://…
+	pipes *pipes // nil if the clients use sockets
 	log   *syncBuffer
 }
 
@@ -47,6 +48,15 @@ func (s *syncBuffer) String() string {
 
 func start(t *testing.T, c Config) *bench {
 	t.Helper()
+	b, handler := startRelay(t, c)
+	s := httptest.NewServer(handler)
+	t.Cleanup(s.Close)
+	b.url = "ws" + strings.TrimPrefix(s.URL, "http")
+	return b
+}
+
+func startRelay(t *testing.T, c Config) (*bench, http.Handler) {
+	t.Helper()
 	b := &bench{T: t, log: new(syncBuffer)}
 	c.Log = slog.New(slog.NewTextHandler(b.log, nil))
 	c.ClientAddress = func(r *http.Request) string { return r.Header.Get("X-Client") }
@@ -65,6 +75,7 @@ func start(t *testing.T, c Config) *bench {
 		e := &echo{peers: map[room.Peer]bool{}, code: frame.Code(id)}
 		if c.Limits.UnusedRetention < room.Second {
 			e.enter = now + c.Limits.UnusedRetention
+			e.record, e.dirty = []byte(script), true // a real room has a record from the start
 		}
 		return e, nil
 	}
@@ -83,17 +94,14 @@ func start(t *testing.T, c Config) *bench {
 	}
 	mux := http.NewServeMux()
 	b.relay.Mount(mux)
-	s := httptest.NewServer(mux)
-	b.url = "ws" + strings.TrimPrefix(s.URL, "http")
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		if err := b.relay.Stop(ctx); err != nil {
 			t.Error(err)
 		}
-		s.Close()
 	})
-	return b
+	return b, mux
 }
 
 func (b *bench) create() string {
@@ -113,6 +121,9 @@ type client struct {
 
 func (b *bench) dial(id string, o *websocket.DialOptions) *client {
 	b.Helper()
+	if b.pipes != nil {
+		o = &websocket.DialOptions{HTTPClient: &http.Client{Transport: b.pipes}}
+	}
 	ws, _, err := websocket.Dial(context.Background(), b.url+"/rooms/"+id+"/socket", o)
 	if err != nil {
 		b.Fatal(err)
@@ -168,6 +179,16 @@ func (c *client) closed(code int, says string) {
 	}
 }
 
+// closedNext is like closed, but no frame may come first. Frames arrive in order, so this shows that none was sent.
+func (c *client) closedNext(code int, says string) {
+	c.Helper()
+	if _, f, err := c.ws.Read(context.Background()); err == nil {
+		c.Fatalf("heard %.80q, want the end of the connection", f)
+	} else if int(websocket.CloseStatus(err)) != code || !strings.Contains(err.Error(), says) {
+		c.Errorf("the connection ended with %v, want %d and %q", err, code, says)
+	}
+}
+
 // until waits until something is true. It calls is with the lock of the relay.
 func (b *bench) until(is func() bool) {
 	for done := false; !done; runtime.Gosched() {
@@ -200,6 +221,13 @@ func (b *bench) removed(id string) { b.until(func() bool { return b.relay.rooms[
 
 // asleep waits until a room has left the memory.
 func (b *bench) asleep(id string) { b.until(func() bool { return b.relay.rooms[id].runner == nil }) }
+
+// runnerOf returns the runner of a room, or nil if it sleeps.
+func (b *bench) runnerOf(id string) *runner {
+	b.relay.mu.Lock()
+	defer b.relay.mu.Unlock()
+	return b.relay.rooms[id].runner
+}
 
 // limits returns the default limits with a change.
 func limits(change func(*Limits)) Limits {

@@ -42,24 +42,12 @@ func TestPersistBeforeSend(t *testing.T) {
 	one := b.enter(id, "")
 	one.say("a")
 	<-g.begun
-	heard := make(chan string)
-	go func() {
-		_, f, _ := one.ws.Read(context.Background())
-		heard <- string(f)
-	}()
-	select {
-	case f := <-heard:
-		t.Errorf("heard %q before it was stored", f)
-	default:
-	}
 	g.let <- true
-	if f := <-heard; f != "a" {
-		t.Errorf("heard %q", f)
-	}
+	one.expect("a")
 	one.say("b")
 	<-g.begun
 	g.let <- false
-	one.closed(1011, "cannot save this room")
+	one.closedNext(1011, "cannot save this room")
 	two := b.enter(id, "a")
 	g.begun = nil // nobody saves now: the room is in order
 	two.say("c")
@@ -96,14 +84,26 @@ func TestExpiry(t *testing.T) {
 	_ = before.writeRoom("expired", summary{Saved: 6 * room.Hour, Expires: 30 * room.Hour}, nil)
 	_ = before.writeRoom("in use", summary{}, nil)
 	_ = store.Write("unreadable", []byte("?"))
-	b := start(t, Config{Store: store})
-	_ = b.enter("in use", "").ws.CloseNow()
-	b.relay.removeExpired()
-	_ = b.relay.Stop(t.Context())
-	names, _ := store.Names()
-	slices.Sort(names)
-	if len(b.relay.rooms) != 3 || fmt.Sprint(names) != "[in use new old unreadable]" {
-		t.Errorf("%d rooms are left, and the files %q", len(b.relay.rooms), names)
+	withFakeClock(t, Config{Store: store}, func(b *bench) {
+		b.enter("in use", "")
+		advance(expiryCheckInterval)
+		names, _ := store.Names()
+		slices.Sort(names)
+		if rooms := b.relay.usage.rooms.Total(); rooms != 3 || fmt.Sprint(names) != "[in use new old unreadable]" {
+			b.Errorf("%d rooms are left, and the files %q", rooms, names)
+		}
+	})
+}
+
+// unlisted is a store whose files cannot be listed.
+type unlisted struct{ Memory }
+
+func (*unlisted) Names() ([]string, error) { return nil, syscall.EMFILE }
+
+// A relay that started without its rooms would tell their tabs that they have ended.
+func TestNoStartWithoutTheListOfRooms(t *testing.T) {
+	if _, err := New(Config{Store: new(unlisted)}); !errors.Is(err, syscall.EMFILE) {
+		t.Errorf("got %v", err)
 	}
 }
 
@@ -130,7 +130,7 @@ func TestAFullDisk(t *testing.T) {
 	for _, said := range []string{"", "a"} {
 		one := b.enter(id, said)
 		one.say("a")
-		one.closed(1011, "The server's disk is full. Tell the person who runs the server.")
+		one.closedNext(1011, "The server's disk is full. Tell the person who runs the server.")
 	}
 	if log := b.log.String(); !strings.Contains(log, "no space left on device") {
 		t.Errorf("the log says\n%s", log)
@@ -198,19 +198,28 @@ func TestARoomIsListedAsItWasStoredLast(t *testing.T) {
 // An empty room that cannot be stored stays in memory, so nothing is lost. Once it was restored, it goes back to its record.
 func TestARoomSleepsOnlyWhenItIsStored(t *testing.T) {
 	store := new(full)
-	b := start(t, Config{Store: store, Limits: limits(func(l *Limits) { l.SleepAfter = time.Millisecond })})
-	id := b.create()
-	one := b.enter(id, "")
-	one.say("!unsaved")
-	one.expect("noted")
-	store.is.Store(true)
-	_ = one.ws.CloseNow()
-	b.until(func() bool { return strings.Contains(b.log.String(), "cannot store room") })
-	store.is.Store(false)
-	b.asleep(id)
-	two := b.enter(id, "*")
-	store.is.Store(true)
-	two.say("a")
-	two.closed(1011, "disk is full")
-	b.enter(id, "*")
+	withFakeClock(t, Config{Store: store, Limits: limits(func(l *Limits) { l.SleepAfter = time.Second })}, func(b *bench) {
+		id := b.create()
+		one := b.enter(id, "")
+		one.say("!unsaved")
+		one.expect("noted")
+		store.is.Store(true)
+		_ = one.ws.CloseNow()
+		advance(2 * time.Second)
+		if tries := strings.Count(b.log.String(), "cannot store room"); tries != 2 {
+			b.Errorf("the room has tried to sleep %d times, want once a second", tries)
+		}
+
+		store.is.Store(false)
+		advance(time.Second)
+		if b.runnerOf(id) != nil || b.relay.usage.memory.Total() != 0 {
+			b.Error("a room that is on the disk still takes memory")
+		}
+
+		two := b.enter(id, "*")
+		store.is.Store(true)
+		two.say("a")
+		two.closedNext(1011, "disk is full")
+		b.enter(id, "*")
+	})
 }

@@ -26,6 +26,17 @@ func TestControlFramesAreLimited(t *testing.T) {
 	}
 }
 
+func TestPongsAreLimited(t *testing.T) {
+	withFakeClock(t, Config{}, func(b *bench) {
+		const pong = "\x8a\x80\x00\x00\x00\x00"
+		b.enter(b.create(), "")
+		_, _ = io.WriteString(b.pipes.clientEnd, strings.Repeat(pong, controlFrameBurst+1))
+		if b.pipes.isOpen() {
+			b.Error("a flood of pongs has not ended the connection")
+		}
+	})
+}
+
 // Any number of messages is read. Bytes that never become a message, such as empty fragments, end the connection.
 func TestEmptyFragmentsEndAConnection(t *testing.T) {
 	t.Parallel()
