@@ -1,6 +1,7 @@
 package roomhttp
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -54,6 +55,22 @@ func TestGuessing(t *testing.T) {
 	}
 	if w := ask(h, "GET", "/join?code="+frame.Code(testID), "", "X-Forwarded-For", "203.0.113.3"); w.Code != 303 {
 		t.Errorf("another client: %d", w.Code)
+	}
+}
+
+// A browser would block the redirect without a word unless the form's policy allows it.
+func TestACodeLeadsToItsSite(t *testing.T) {
+	const policy = "Content-Security-Policy"
+	h := mounted(t, Config{Origins: []string{"https://friend.example"}})
+	withPolicy := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(policy, "form-action 'self'")
+		h.ServeHTTP(w, r)
+	})
+	if got := ask(withPolicy, "GET", "/join", "").Header().Get(policy); got != "form-action 'self' https://friend.example" {
+		t.Errorf("the policy is %q", got)
+	}
+	if got := ask(h, "GET", "/join?code="+frame.Code(testID), "").Header().Get("Location"); got != "https://friend.example/course/?room="+testID {
+		t.Errorf("the code leads to %q", got)
 	}
 }
 

@@ -25,7 +25,7 @@ const clientAtLimit = "198.51.100.1"
 // rooms are the Rooms of these tests.
 type rooms struct{}
 
-func (rooms) Create(_ context.Context, client, _, script string) (Created, error) {
+func (rooms) Create(_ context.Context, client, site, script string) (Created, error) {
 	if client == clientAtLimit {
 		return Created{}, ErrClientQuota
 	}
@@ -34,6 +34,8 @@ func (rooms) Create(_ context.Context, client, _, script string) (Created, error
 		return Created{}, &ScriptError{errors.New(`line 1: "bad" is <nothing>`)}
 	case "full":
 		return Created{}, ErrFull
+	case "site": // the token shows which site would be stored
+		return Created{testID, site}, nil
 	case "many":
 		return Created{}, ErrClientQuota
 	case "stop":
@@ -97,6 +99,9 @@ func TestResponses(t *testing.T) {
 		says               string
 	}{
 		{"POST", "/rooms", "nodes 5", 201, `{"id":"` + testID + `","token":"secret","url":"http://example.com/r/` + testID + `","kept":true}`},
+		{"POST", "/rooms?site=https://friend.example/", "site", 201, `"token":"https://friend.example/"`},
+		{"POST", "/rooms?site=https://friend.example/" + strings.Repeat("x", 512), "site", 201, `"token":""`},
+		{"POST", "/rooms?site=https://elsewhere.example/", "site", 201, `"token":""`},
 		{"GET", "/rooms", "", 405, "POST a"},
 		{"POST", "/rooms", " \n", 400, "contains no script"},
 		{"POST", "/rooms", "\xff", 400, "UTF-8"},

@@ -71,6 +71,9 @@ func TestPerClientConnectionLimit(t *testing.T) {
 	if first, second := fill("192.0.2.1"), fill("192.0.2.2"); first != 30 || second != 20 {
 		t.Errorf("two visitors get %d and %d connections", first, second)
 	}
+	if c.MayKeepAlive("192.0.2.3") {
+		t.Error("idle connections may fill a server")
+	}
 }
 
 // A class behind one address can open more WebSockets than it may have HTTP connections.

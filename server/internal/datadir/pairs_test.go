@@ -46,6 +46,9 @@ func TestAPairHasItsLastVersion(t *testing.T) {
 	if err := p.Remove("a"); err != nil {
 		t.Fatal(err)
 	}
+	if _, isKnown := p.versions.Load("a"); isKnown {
+		t.Error("a removed name still takes memory")
+	}
 	if b, err := p.Read("a"); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("after its removal it has %.20q, %v", b, err)
 	}
@@ -63,5 +66,31 @@ func TestAnUnfinishedWriteLosesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 		expectVersion(t, dir, 2)
+	}
+}
+
+// A file that cannot be read for a while is not damaged. It is not set aside or replaced, and no older version stands in.
+func TestAFailedReadLosesNothing(t *testing.T) {
+	dir := t.TempDir()
+	p := openPairs(t, dir)
+	newest, aside := filepath.Join(dir, "a.even"), filepath.Join(dir, "aside")
+	if err := errors.Join(p.Write("a", version(1)), p.Write("a", version(2)), os.Rename(newest, aside), os.Mkdir(newest, 0o755)); err != nil {
+		t.Fatal(err)
+	}
+
+	p = openPairs(t, dir)
+	if b, err := p.Read("a"); err == nil || errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("a read returns %.20q, %v", b, err)
+	}
+	if p.Write("a", version(3)) == nil {
+		t.Error("a write is confirmed, although the last version is unknown")
+	}
+
+	if err := errors.Join(os.Remove(newest), os.Rename(aside, newest)); err != nil {
+		t.Fatal(err)
+	}
+	expectVersion(t, dir, 2)
+	if _, err := OpenPairs(newest, nil); err == nil {
+		t.Error("a file is opened as a directory")
 	}
 }

@@ -149,3 +149,54 @@ func TestARemovedLinkStaysRemoved(t *testing.T) {
 		t.Errorf("after its removal, the run gets the ID %q, %v", id, err)
 	}
 }
+
+func TestALargeLinkEvictsSeveral(t *testing.T) {
+	s := open(t, t.TempDir(), 2)
+	s.make("192.0.2.1", "a", "b")
+	if err := s.Put(t.Context(), "large", make([]byte, blockSize), "192.0.2.2"); err != nil {
+		t.Fatal(err)
+	}
+	s.has(false, "a", "b")
+}
+
+// While one of its folders is unusable, the store confirms nothing, serves nothing that may be removed, and forgets nothing.
+func TestAFailingFolderLosesNothing(t *testing.T) {
+	for _, name := range []string{"links", "removed"} {
+		dir := t.TempDir()
+		s := open(t, dir, 2)
+		s.make("192.0.2.1", "a")
+		folder := filepath.Join(dir, name)
+		if err := errors.Join(os.Rename(folder, folder+".aside"), os.WriteFile(folder, nil, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+
+		for _, size := range []int{1, blockSize} { // the second one needs the space of "a"
+			if s.Put(t.Context(), "b", make([]byte, size), "192.0.2.2") == nil {
+				t.Errorf("without %q, a link of %d bytes is confirmed", name, size)
+			}
+		}
+		if _, err := s.Get(t.Context(), "a"); err == nil || errors.Is(err, links.ErrNotFound) {
+			t.Errorf("without %q, a link is opened with %v", name, err)
+		}
+		if _, err := Open(dir, blockSize, nil); err == nil {
+			t.Errorf("without %q, the store opens", name)
+		}
+
+		if err := errors.Join(os.Remove(folder), os.Rename(folder+".aside", folder)); err != nil {
+			t.Fatal(err)
+		}
+		s.has(true, "a")
+	}
+}
+
+func TestAFailedRenameLosesNoLink(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir, 1)
+	s.make("", "a")
+	opened := *s.byID["a"]
+	opened.wasOpened = true
+	if err := os.Mkdir(filepath.Join(dir, "links", opened.fileName()), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	s.has(true, "a", "a")
+}
