@@ -44,6 +44,7 @@ func TestKnocking(t *testing.T) {
 		l.refuses(ben, frame.Conduct{Verb: verb, Member: ada.room.Knocks[0].Number}, "only the owner can do that, and that is Ada")
 	}
 	l.refuses(ada, frame.Conduct{Verb: frame.Refuse, Member: uint32(ben.peer)}, "this person is no longer waiting")
+	l.refuses(ada, frame.Conduct{Verb: frame.Admit, Member: 999}, "this person is no longer waiting")
 
 	l.answerKnock(ada, frame.Admit)
 	l.answerKnock(ada, frame.Refuse)
@@ -158,7 +159,7 @@ func TestAFloodPushesOutNoKnock(t *testing.T) {
 	l, ada, _ := lockedRoom(t)
 	cy := l.enter("Cy", "", "192.0.2.1")
 	for i := range knocksPerClient + 1 {
-		if eve := l.enter("Eve", "", "203.0.113.1"); eve.isAtDoor() != (i < knocksPerClient) {
+		if eve := l.enter("Eve", "", "203.0.113.1"); eve.isAtDoor() != (i < knocksPerClient) || eve.open != eve.isAtDoor() {
 			t.Fatalf("knock %d from one address: open %v, code %d", i+1, eve.open, eve.code)
 		}
 	}
@@ -209,9 +210,99 @@ func TestOnlyOnePersonsRoomIsDisposable(t *testing.T) {
 		ada.ask(handover)
 		l.enter("Ada's node", l.owner, "")
 		check("opening a node in a tab", true)
+		changesBefore := l.room.Stats().AccessChanges
 		share(l, ada)
+		l.until(Second)
+		if l.room.Stats().AccessChanges == changesBefore {
+			t.Errorf("after %s, the room's other copy still lets it give way", name)
+		}
 		check(name, false)
 		ada.ask(handover)
 		check(name+" and another run", false)
+	}
+}
+
+// Removing a member locks the room, even if it is locked already. That must not open the door for those who knock.
+func TestARemovalAdmitsNobody(t *testing.T) {
+	l, ada, ben := lockedRoom(t)
+	eve := l.guest("Eve")
+	ada.ask(frame.Conduct{Verb: frame.Remove, Member: ben.joined.Member})
+	l.until(Second)
+	if ben.code != frame.CloseRemoved || !eve.isAtDoor() {
+		t.Errorf("the member is closed with %d; the newcomer is still at the door: %v", ben.code, eve.isAtDoor())
+	}
+}
+
+func TestAWrongTokenLearnsNothing(t *testing.T) {
+	l, _, _ := lockedRoom(t)
+	if eve := l.enter("Eve", NewToken(), ""); eve.code != frame.CloseUnknownToken || len(eve.answers) > 0 {
+		t.Errorf("closed with %d, after the frames %v", eve.code, eve.answers)
+	}
+}
+
+func TestNoQuestionReachesTheDoor(t *testing.T) {
+	l, ada, ben := lockedRoom(t)
+	eve := l.guest("Eve")
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	ada.conduct(frame.Play, 0, 0)
+	l.waits(ben)
+	if !eve.isAtDoor() {
+		t.Errorf("a newcomer at the door knows %+v", eve.asked)
+	}
+}
+
+func TestAnAbsentMemberCanBeRemoved(t *testing.T) {
+	l, ada, ben := lockedRoom(t)
+	ben.lose()
+	ada.ask(frame.Conduct{Verb: frame.Remove, Member: ben.joined.Member})
+	l.until(Second)
+	ben.connect()
+	l.until(Second)
+	if ben.code != frame.CloseUnknownToken {
+		t.Errorf("the old token gets code %d", ben.code)
+	}
+}
+
+func TestAnAbsentGuestGivesWayInARoomFullOfGuests(t *testing.T) {
+	l := newLab(t, classScript, 1)
+	l.room.config.Limits.Members = 1
+	l.guest("Ben").lose()
+	if cy := l.guest("Cy"); !cy.isInside() {
+		t.Errorf("a newcomer is told %q", cy.why)
+	}
+}
+
+func TestNewCodesAreLimitedAndStored(t *testing.T) {
+	l, ada, _ := lockedRoom(t)
+	for range changeRate.Burst {
+		ada.conduct(frame.ChangeCode, 0, 0)
+	}
+	l.refuses(ada, frame.Conduct{Verb: frame.ChangeCode}, "you have changed the code too often: try again in 20 s")
+
+	l.room.ChangeCode() // as a relay does after a collision
+	code := l.room.About().Code
+	l.pump()
+	l.kill()
+	if got := l.room.About().Code; got != code {
+		t.Errorf("after a restart, the code %s is %s", code, got)
+	}
+}
+
+func TestNoGuestKeepsAnOwnersNameWhenOwnersChange(t *testing.T) {
+	l := newLab(t, classScript, 1)
+	ada, ben := l.enter("Ada", l.owner, ""), l.guest("Ben")
+	l.guest("Ben")
+	l.enter("Ada", l.owner, "")
+
+	ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: ben.joined.Member})
+	l.until(Second)
+	if name := ada.room.Members[2].Name; name != "Ben (3)" {
+		t.Errorf("the namesake of a new owner is called %q", name)
+	}
+
+	ada.conduct(frame.ReplaceOwnerKey, 0, 0)
+	l.until(Second)
+	if name := ada.room.Members[3].Name; name != "Ada (4)" {
+		t.Errorf("a demoted owner is called %q", name)
 	}
 }

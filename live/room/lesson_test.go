@@ -82,3 +82,29 @@ func TestOnlyOwnersShowStepsOfALesson(t *testing.T) {
 	ada.ask(frame.Load{Script: "nodes 3\n"})
 	l.refuses(ada, frame.Conduct{Verb: frame.ShowStep, Value: 1}, errNoSuchStep.Error())
 }
+
+func TestPlayEndsTheReadingTime(t *testing.T) {
+	l, ada, _, _ := lessonRoom(t)
+	ada.ask(frame.Conduct{Verb: frame.ShowStep, Value: 1, Millis: 10_000})
+	l.until(Second)
+	before := ada.asked.LessonWait
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	if before != frame.WaitsForReaders || ada.asked.LessonWait != frame.NoLessonWait {
+		t.Errorf("the wait was %d, and is %d", before, ada.asked.LessonWait)
+	}
+}
+
+func TestARemovalKeepsTheResultsOfClosedQuestions(t *testing.T) {
+	l, ada, fay, gil := lessonRoom(t)
+	number := l.pose(ada, 1)
+	for _, x := range []*tab{fay, gil} {
+		x.ask(frame.Choose{QuestionNumber: number, Choice: 1})
+	}
+	l.until(Second)
+	ada.ask(frame.Conduct{Verb: frame.Remove, Member: fay.joined.Member})
+	l.until(Second)
+	if q := ada.asked.List[0]; q.Open || len(q.Given) != 2 {
+		t.Errorf("the question is %+v", q)
+	}
+}

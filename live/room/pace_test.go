@@ -323,3 +323,25 @@ func TestTheLatencyOfASeat(t *testing.T) {
 	l.pump()
 	answerAfter(8*Millisecond, 8000)
 }
+
+// A page resumes a run that it has paused by itself, but not one that the owner has paused.
+func TestWhichPausesEndByThemselves(t *testing.T) {
+	l, ada, _ := lockedRoom(t)
+	for i, step := range []struct {
+		verb  frame.Verb
+		plays bool
+	}{
+		{frame.Play, true},
+		{frame.PauseUntilAction, false},
+		{frame.ResumeUnlessHeld, true},
+		{frame.Pause, false},
+		{frame.PauseUntilAction, false},
+		{frame.ResumeUnlessHeld, false},
+	} {
+		ada.conduct(step.verb, 0, 0)
+		l.until(Second)
+		if plays := ada.room.State == frame.Playing; plays != step.plays {
+			t.Errorf("after step %d, the run plays: %v", i+1, plays)
+		}
+	}
+}

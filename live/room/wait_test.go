@@ -184,7 +184,7 @@ func TestALateStart(t *testing.T) {
 }
 
 // Gil answers at once. How long the World waits depends on Fay.
-func TestTabResponseTimeout(t *testing.T) {
+func TestTheWaitForAnswersEnds(t *testing.T) {
 	const whole = frame.AnswerMillisMax * Millisecond
 	pauseFor30Seconds := func(l *lab, ada, _ *tab) {
 		ada.conduct(frame.Pause, 0, 0)
