@@ -22,7 +22,8 @@ import (
 // leader crashed.
 //
 // A node always replies as its engine does. In the mode frame.AsksAndAppliesAnswers, if the node's holder has given
-// another answer, an action inverts the reply while it is in flight. So the lie is in the recording.
+// another answer, an action inverts the reply while it is in flight. So the lie is in the recording. A guest's answer
+// is not applied once only the owners' share of actions is left.
 
 // questions is the state of the questions of a run.
 type questions struct {
