@@ -191,10 +191,11 @@ func TestAMessageCountsUntilItIsWritten(t *testing.T) {
 	if socket.SetDeadline(time.Time{}) == nil {
 		t.Error("the socket is still open, so the writer could wait forever")
 	}
+	afterAbort := c.relay.usage.queuedBytes.Total()
 
 	c.dropQueue() // as the end of every connection does
 	c.enqueue(outgoingMessage{data: make([]byte, 7)})
-	if c.relay.usage.queuedBytes.Total() != beingWritten.size() {
-		t.Errorf("%d bytes count, and the writer holds %d", c.relay.usage.queuedBytes.Total(), beingWritten.size())
+	if atEnd, held := c.relay.usage.queuedBytes.Total(), beingWritten.size(); afterAbort != held || atEnd != held {
+		t.Errorf("%d bytes count after the abort and %d at the end, and the writer holds %d", afterAbort, atEnd, held)
 	}
 }

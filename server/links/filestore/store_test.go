@@ -102,12 +102,13 @@ func TestADamagedLinkCanBeMadeAgain(t *testing.T) {
 // A link that is made after a restart is the newest one, however many links were removed before.
 func TestLinksKeepTheirAgeOverRestarts(t *testing.T) {
 	dir := t.TempDir()
-	for _, id := range []string{"a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l"} {
-		open(t, dir, 2).make(id, id)
+	const last = 20 // the order of a map cannot be right so often by chance
+	for i := range last + 1 {
+		s := open(t, dir, 2)
+		s.make(fmt.Sprint("192.0.2.", i), fmt.Sprint(i))
+		s.has(false, fmt.Sprint(i-2))
 	}
-	s := open(t, dir, 2)
-	s.has(false, "j")
-	s.has(true, "k", "l")
+	open(t, dir, 2).has(true, fmt.Sprint(last-1), fmt.Sprint(last))
 }
 
 // Whatever is made, opened, evicted and damaged, a store knows the same as one that is opened anew from its files.
