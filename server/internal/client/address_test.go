@@ -25,3 +25,19 @@ func TestTheOriginOfARequest(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichOriginsAreLocal(t *testing.T) {
+	for origin, want := range map[string]bool{
+		"http://localhost:8080":     true,
+		"http://127.0.0.1:8080":     true,
+		"http://[::1]:8080":         true,
+		"http://0.0.0.0:8080":       true,
+		"http://192.168.1.7:8080":   false,
+		"https://localhost.example": false,
+		"http://[::1":               false,
+	} {
+		if got := IsLocalOrigin(origin); got != want {
+			t.Errorf("IsLocalOrigin(%q) = %t, want %t", origin, got, want)
+		}
+	}
+}
