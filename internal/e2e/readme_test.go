@@ -98,6 +98,7 @@ func TestExtendedReadmeInOrder(t *testing.T) {
 	}
 	for _, phone := range phones {
 		phone.Wait(`/^N\d follower/.test(document.title)`)
+		phone.WaitText("#room-mine", "You are N") // unlike the title, the bar waits for the next render
 	}
 	if mine := phones[0].Text("#room-mine"); mine == phones[1].Text("#room-mine") {
 		t.Errorf("both phones read %q", mine)
