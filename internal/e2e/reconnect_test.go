@@ -10,7 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"parley/consensus"
 	"parley/internal/tier"
+	"parley/live/frame"
 	"parley/server/relay/bot"
 )
 
@@ -68,6 +70,56 @@ func TestExtendedANewNetworkGetsANewSocket(t *testing.T) {
 	t.Cleanup(ben.Leave)
 	p.WaitText("#members", "Ben")
 	p.WaitText(`#seats [data-seat="N1"]`, "You")
+}
+
+// A browser opens one WebSocket to a server at a time, so a tab has to end a handshake that its network has lost.
+func TestExtendedALostHandshakeIsEnded(t *testing.T) {
+	tier.Extended.Require(t)
+	c := newClass(t, lesson, serve)
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: strings.TrimPrefix(c.server.URL, "http://")})
+	var losesNext atomic.Bool
+	lost := make(chan struct{}, 1)
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Upgrade") != "" && losesNext.Swap(false) {
+			lost <- struct{}{}
+			<-r.Context().Done()
+			return
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(front.Close)
+
+	w := newWire(t, &Server{URL: front.URL})
+	phone := &seat{New(t, w.Server), w}
+	c.sit(phone, "Ada")
+	c.do(frame.Conduct{Verb: frame.Play})
+	c.on(10 * consensus.Millisecond)
+
+	for _, event := range []string{"online", "none"} {
+		duringOutage([]*Page{phone.Page}, func() {
+			// The tab replaces its socket, which crashes no node. The handshake of the new one is lost.
+			losesNext.Store(true)
+			for deadline := time.Now().Add(patience); len(lost) == 0; {
+				if time.Now().After(deadline) {
+					t.Fatal("the tab has kept its old socket")
+				}
+				if losesNext.Load() {
+					Eval[bool](phone.Page, `dispatchEvent(new Event("offline")) && dispatchEvent(new Event("online"))`)
+				}
+				time.Sleep(time.Second)
+			}
+			<-lost
+			c.until("the phone is away", func(v *bot.View) bool { return v.Room.Seats[0].State == frame.SeatAway })
+
+			// Chromium would end the handshake by itself after four minutes, which is longer than the test waits.
+			if event == "online" {
+				Eval[bool](phone.Page, `dispatchEvent(new Event("offline")) && dispatchEvent(new Event("online"))`)
+			}
+			c.until("the phone is back", func(v *bot.View) bool { return v.Room.Seats[0].State == frame.SeatInTab })
+		})
+		c.on(10 * consensus.Millisecond)
+		c.done(0) // no crash
+	}
 }
 
 // Outside a room, nothing tells the page of a restart. It asks when the visitor returns to its window.

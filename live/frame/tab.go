@@ -25,7 +25,7 @@ const (
 )
 
 // CloseReconnect is the code with which a tab closes a socket that it is about to replace. Its nodes do not crash, however
-// long that takes.
+// long that takes. A room closes a socket with it if the tab has replaced that socket already.
 const CloseReconnect = 3000
 
 // ReconnectMillis is how long a tab that has hung up may take to reconnect before its nodes crash.

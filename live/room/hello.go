@@ -35,6 +35,9 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *frame.Hello) {
 		r.closeConn(c, frame.CloseUnknownToken, "nobody in this room has this token")
 	case m.conn == nil:
 		r.connectMember(now, c, m, hello)
+	case m.conn.workerInstance == hello.Instance && r.openedBefore(c, m.conn):
+		// The network has delayed this Hello, and the tab has replaced its socket meanwhile.
+		r.closeConn(c, frame.CloseReconnect, "this tab has reconnected")
 	case m.conn.workerInstance == hello.Instance:
 		old := m.conn
 		r.removeConn(now, old, Dropped)
@@ -47,6 +50,11 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *frame.Hello) {
 		c.deadline = now + r.config.Limits.ProbeTimeout
 		r.sendFrame(m.conn, frame.Append(nil, 0, frame.Probe{}))
 	}
+}
+
+// openedBefore reports whether connection a is older than b.
+func (r *Room) openedBefore(a, b *conn) bool {
+	return slices.Index(r.conns, a) < slices.Index(r.conns, b)
 }
 
 // secondTab returns the connection that has come with the token of a connected member, or nil. That connection replaces

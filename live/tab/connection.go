@@ -42,9 +42,13 @@ const (
 // isSocketOpen reports whether the tab can send messages.
 func (t *Tab) isSocketOpen() bool { return t.connState >= connHelloSent && t.connState <= connJoined }
 
+// isInHandshake reports whether the tab is waiting for its socket to open, or for the answer to Hello.
+func (t *Tab) isInHandshake() bool { return t.connState == connOpening || t.connState == connHelloSent }
+
 // connect opens a socket.
 func (t *Tab) connect() {
 	t.connState = connOpening
+	t.isOnRestoredNetwork = false
 	t.socketNumber++
 	t.reportConnState(frame.ConnStatus{State: frame.Connecting})
 	t.platform.SetAlarm(handshakeMillisMax)
@@ -77,7 +81,8 @@ func (t *Tab) SocketClosed(socket uint32, code int, why string) {
 	if socket != t.socketNumber || t.connState == connOutOfRoom || t.connState == connLost {
 		return
 	}
-	if isFinalCloseCode(code) {
+	wasHelloLate := code == frame.CloseBadHello && t.connState == connHelloSent // the network's fault, so try again
+	if isFinalCloseCode(code) && !wasHelloLate {
 		t.leaveRoom(code, why)
 		return
 	}
@@ -159,6 +164,8 @@ func (t *Tab) Wake() {
 	case connLost:
 		t.connect()
 	case connOpening, connHelloSent:
+		// The attempt has taken longer than any backoff, so the next one need not wait for long.
+		t.connectAttempts = min(t.connectAttempts, 1)
 		t.platform.Close(frame.CloseReconnect)
 		t.reconnectLater(noReason)
 	case connKnocking, connJoined:
@@ -206,21 +213,26 @@ func (t *Tab) handlePingAlarm() {
 // NetworkLost is called by the platform when it is offline. The tab tells its page, but keeps the socket, which often
 // survives a short outage. The next message from the relay restores the connection.
 func (t *Tab) NetworkLost() {
+	t.isOnRestoredNetwork = false
 	if t.connState == connJoined && !t.pingTimer.isStalled {
 		t.pingTimer.isStalled = true
 		t.reportConnState(frame.ConnStatus{State: frame.Lost})
 	}
 }
 
-// NetworkRestored is called by the platform when the network is back. A tab that has lost its connection opens another one
-// at once, since the old socket may belong to another network.
+// NetworkRestored is called by the platform when the network is back, possibly twice. A tab that has lost its connection, or
+// is still waiting for a handshake, opens another socket at once, since the old one may belong to another network.
 func (t *Tab) NetworkRestored() {
-	if t.connState == connJoined && t.pingTimer.isStalled {
+	isStalled := t.connState == connJoined && t.pingTimer.isStalled
+	hasOldHandshake := t.isInHandshake() && !t.isOnRestoredNetwork
+	if isStalled || hasOldHandshake {
 		t.platform.Close(frame.CloseReconnect)
 		t.reconnectLater(noReason)
 	}
+
 	if t.connState == connLost {
 		t.connect()
+		t.isOnRestoredNetwork = true
 	}
 }
 

@@ -117,6 +117,79 @@ func TestOnline(t *testing.T) {
 	}
 }
 
+// A handshake may be lost with its network. When the network is back, the tab starts another one at once. Some browsers
+// report that twice.
+func TestOnlineEndsAnOldHandshake(t *testing.T) {
+	for _, c := range []struct {
+		events   string
+		connects int
+	}{
+		{"retry offline online", 2},
+		{"retry open offline online", 2},
+		{"offline retry online", 2},
+		{"retry offline offline online online", 2},
+		{"offline online open online", 1},
+		{"offline online offline online", 2},
+		{"offline online timeout retry online", 3},
+	} {
+		b := running(t)
+		b.cut()
+		b.code = 0
+		before := b.connects
+		open := func() {
+			b.open = true
+			b.tab.SocketOpened(b.socket)
+			b.took()
+		}
+		do := map[string]func(){
+			"retry": b.tab.Wake, "timeout": b.tab.Wake, "open": open, "offline": b.tab.NetworkLost, "online": b.tab.NetworkRestored,
+		}
+		for event := range strings.FieldsSeq(c.events) {
+			do[event]()
+		}
+
+		// Any other close code would crash the tab's node.
+		if got := b.connects - before; got != c.connects || got > 1 && b.code != frame.CloseReconnect {
+			t.Errorf("%s: the tab connects %d times, want %d, and closes with %d", c.events, got, c.connects, b.code)
+		}
+	}
+}
+
+// However long the outage has been, a lost handshake costs at most 22 seconds. The tab has no node, so it is in no hurry.
+func TestALostHandshakeIsRepeatedSoon(t *testing.T) {
+	b := newBench(t)
+	b.enter()
+	for range 10 {
+		b.cut()
+		b.tab.Wake()
+	}
+
+	connects, waited := b.connects, 0
+	for b.connects == connects {
+		waited += b.alarm
+		b.tab.Wake()
+	}
+	if waited > 22_000 {
+		t.Errorf("the next attempt begins after %d ms", waited)
+	}
+}
+
+// A relay gives up on a Hello sooner than the tab does.
+func TestALateHelloIsRepeated(t *testing.T) {
+	b := running(t)
+	b.cut()
+	b.tab.Wake()
+	b.open = true
+	b.tab.SocketOpened(b.socket)
+	b.took()
+
+	b.shut(frame.CloseBadHello, "no Hello arrived in time")
+	b.tab.Wake()
+	if h := b.connect(); h.Instance != b.first || !b.tab.IsJoined() {
+		t.Errorf("the tab says %+v; joined: %v", h, b.tab.IsJoined())
+	}
+}
+
 // If a relay does not answer, the connection counts as lost.
 func TestNoAnswer(t *testing.T) {
 	b := newBench(t)

@@ -81,8 +81,10 @@ type Tab struct {
 	connState       connState
 	socketNumber    uint32
 	connectAttempts int // since the last steady connection
-	pingTimer       pingTimer
-	pendingRequests []uint32 // request numbers of the page that have no answer yet
+	// isOnRestoredNetwork is set if NetworkRestored has opened the socket, and the network has not been lost since.
+	isOnRestoredNetwork bool
+	pingTimer           pingTimer
+	pendingRequests     []uint32 // request numbers of the page that have no answer yet
 
 	memberNumber uint32
 	holdsSeat    bool // according to the last frame.Room; the seat's node may be down, or still on its way to this tab

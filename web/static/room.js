@@ -12,8 +12,8 @@ globalThis.parleyRoomOf = (tab) => {
     let number = 0;
     let timer = 0;
 
-    // close closes the socket and stops listening to it. A socket that is still connecting is closed when it is
-    // open: before that, browsers report a failure on the console.
+    // close closes the socket and stops listening to it. A WebSocket is closed even while it is connecting, because
+    // the browser holds back all others to that server until then. A LocalSocket can be closed only once it is open.
     function close(code) {
         const old = socket;
         socket = null;
@@ -21,7 +21,7 @@ globalThis.parleyRoomOf = (tab) => {
             return;
         }
         old.onopen = old.onmessage = old.onclose = null;
-        if (old.readyState === WebSocket.CONNECTING) {
+        if (old instanceof LocalSocket && old.readyState === WebSocket.CONNECTING) {
             old.onopen = () => old.close(code);
         } else {
             old.close(code);
@@ -68,7 +68,7 @@ globalThis.parleyRoomOf = (tab) => {
     }
 
     addEventListener("offline", () => socket instanceof LocalSocket || tab.offline());
-    addEventListener("online", () => tab.online());
+    addEventListener("online", () => socket instanceof LocalSocket || tab.online());
 
     return {
         connect,
