@@ -9,16 +9,16 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"syscall"
 	"time"
 
+	"parley/server/internal/errno"
 	"parley/server/site"
 )
 
 // listenAt listens at an address. If the port is taken, the error names the flag that chooses another one.
 func listenAt(address, flag string) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
-	if errors.Is(err, syscall.EADDRINUSE) {
+	if errno.IsAddressInUse(err) {
 		return nil, fmt.Errorf("address %s is already in use. Stop the process that uses it, or choose another port with %s",
 			address, flag)
 	}
@@ -36,28 +36,67 @@ func localURL(requested string, l net.Listener) string {
 	return "http://" + net.JoinHostPort(host, strconv.Itoa(address.Port))
 }
 
-// urlsForOtherDevices returns the URLs at which other devices reach a listener: private addresses first, then public
-// IPv4 and IPv6 ones. It returns nothing for a listener that only this machine reaches.
+// urlsForOtherDevices returns the URLs at which other devices may reach a listener, the most likely one first. It returns
+// nothing for a listener that only this machine reaches.
 func urlsForOtherDevices(l net.Listener) []string {
-	listenAddr := l.Addr().(*net.TCPAddr)
-	addresses, _ := net.InterfaceAddrs()
-	var private, public4, public6 []string
-	for _, a := range addresses {
-		ipNet, ok := a.(*net.IPNet)
-		isListenedOn := ok && (listenAddr.IP.IsUnspecified() || listenAddr.IP.Equal(ipNet.IP))
-		if !isListenedOn || !ipNet.IP.IsGlobalUnicast() {
-			continue
-		}
-		switch url := "http://" + net.JoinHostPort(ipNet.IP.String(), strconv.Itoa(listenAddr.Port)); {
-		case ipNet.IP.To4() == nil:
-			public6 = append(public6, url)
-		case ipNet.IP.IsPrivate():
-			private = append(private, url)
-		default:
-			public4 = append(public4, url)
+	return rankURLs(l.Addr().(*net.TCPAddr), adapterAddresses())
+}
+
+// adapterAddress is an address of this machine, with the flags of its network adapter.
+type adapterAddress struct {
+	ip    net.IP
+	flags net.Flags
+}
+
+// adapterAddresses returns the addresses of this machine in the system's order. It skips adapters that it cannot read.
+func adapterAddresses() []adapterAddress {
+	var all []adapterAddress
+	adapters, _ := net.Interfaces()
+	for _, adapter := range adapters {
+		addresses, _ := adapter.Addrs()
+		for _, a := range addresses {
+			if ipNet, ok := a.(*net.IPNet); ok {
+				all = append(all, adapterAddress{ipNet.IP, adapter.Flags})
+			}
 		}
 	}
-	return slices.Concat(private, public4, public6)
+	return all
+}
+
+// rankURLs returns a URL for each address that is listened on and valid beyond this machine. It sorts addresses by rank.
+func rankURLs(listenAddr *net.TCPAddr, addresses []adapterAddress) []string {
+	slices.SortStableFunc(addresses, func(a, b adapterAddress) int { return a.rank() - b.rank() })
+
+	var urls []string
+	for _, a := range addresses {
+		isListenedOn := listenAddr.IP.IsUnspecified() || listenAddr.IP.Equal(a.ip)
+		if isListenedOn && a.ip.IsGlobalUnicast() {
+			urls = append(urls, "http://"+net.JoinHostPort(a.ip.String(), strconv.Itoa(listenAddr.Port)))
+		}
+	}
+	return urls
+}
+
+// rank is lowest for the address that a phone in the same room most likely reaches. This is a guess, so the invitation
+// lets the teacher choose another one.
+func (a adapterAddress) rank() int {
+	const private, public, virtual, ipv6 = 0, 1, 2, 3
+	ip := a.ip.To4()
+	if ip == nil {
+		return ipv6
+	}
+
+	// By convention, the address that ends in 1 is the gateway's. A laptop is the gateway of the networks that it
+	// creates for WSL, Docker and VirtualBox. The names of those adapters vary with the system and its language.
+	isGateway := ip[3] == 1
+	isTunnel := a.flags&net.FlagPointToPoint != 0
+	switch {
+	case isGateway || isTunnel:
+		return virtual
+	case ip.IsPrivate():
+		return private
+	}
+	return public
 }
 
 // Bounds of a connection.

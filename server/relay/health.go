@@ -2,9 +2,9 @@ package relay
 
 import (
 	"errors"
-	"syscall"
 	"time"
 
+	"parley/server/internal/errno"
 	"parley/server/roomhttp"
 )
 
@@ -47,7 +47,7 @@ func (r *Relay) runProbe(p *probe) {
 	if err := errors.Join(store.Write(probeName, make([]byte, probeBytes)), store.Remove(probeName)); err != nil {
 		r.config.Log.Error("storage is failing", "error", err) // only the log may show paths
 		p.err = roomhttp.ErrStorage
-		if errors.Is(err, syscall.ENOSPC) {
+		if errno.IsDiskFull(err) {
 			p.err = roomhttp.ErrDiskFull
 		}
 	}

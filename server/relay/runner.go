@@ -8,12 +8,12 @@ import (
 	"log/slog"
 	"runtime/debug"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/coder/websocket"
 
 	"parley/live/room"
+	"parley/server/internal/errno"
 )
 
 // logic holds the state and the logic of a room. It is a *room.Room, except in tests.
@@ -381,7 +381,7 @@ func (r *runner) saveAndSend() *room.Closure {
 // record. A room that was never stored loses its connections, but stays awake; then the result is nil.
 func (r *runner) handleSaveError(err error) *room.Closure {
 	closure := room.CloseStoreFailed
-	if errors.Is(err, syscall.ENOSPC) {
+	if errno.IsDiskFull(err) {
 		closure = room.CloseDiskFull
 	}
 	if r.wasStored {
