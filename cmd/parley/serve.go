@@ -38,6 +38,9 @@ func (o *serveOptions) run(ctx context.Context, inv *invocation) error {
 	if err := setFromEnvironment(inv.flags); err != nil {
 		return wrongUsage(err)
 	}
+	flush := inv.queueTerminalOutput(o.logFormat)
+	defer flush()
+
 	o.WrapSite = func(pages *site.Site) (http.Handler, error) { return o.withLessons(ctx, pages, inv.stdout) }
 	pages, err := dist.Site()
 	if err != nil {

@@ -53,6 +53,9 @@ func (v *viewer) showRun(ctx context.Context, inv *invocation, address string, e
 	if err != nil {
 		return err
 	}
+
+	flush := inv.queueTerminalOutput("text")
+	defer flush()
 	return o.Serve(ctx, pages, server.NewLog(inv.stderr, "text", slog.LevelError), inv.stdout)
 }
 
