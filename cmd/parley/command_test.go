@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -63,6 +64,16 @@ func golden(t *testing.T, name, got string) {
 		}
 	}
 	t.Errorf("%s: %d lines are missing at the end", file, len(wantLines)-len(gotLines))
+}
+
+// Examples must also work in cmd.exe, which passes single quotes on to the program.
+func TestHelpUsesNoSingleQuotes(t *testing.T) {
+	singleQuoted := regexp.MustCompile(`(^|\s)'\S+'`)
+	for _, name := range commandNames(newRootCommand()) {
+		if found := singleQuoted.FindAllString(parley("", "help", name).stdout, -1); found != nil {
+			t.Errorf("parley help %s has %q", name, found)
+		}
+	}
 }
 
 // TestHelp checks what the program says of itself.

@@ -22,7 +22,7 @@ import (
 
 const exportUsage = `Writes a run to standard output as an image (svg, png or gif), a Mermaid sequence diagram, a journal (json, see
 "parley help events"), or a standalone page (html).
-LINK is a link to a run or a scenario, in any form: '#s=raft-figure-8', /s/raft-figure-8, or a full URL.
+LINK is a link to a run or a scenario, in any form: "#s=raft-figure-8", /s/raft-figure-8, or a full URL.
 FILE contains a link, a recording, a script, or the JSON that parley run prints; - is standard input.
 
 A standalone page is an embedded figure with everything it needs. It opens from disk and makes no network
@@ -49,7 +49,7 @@ A journal always starts at the beginning, because its digest covers all events.
 
 For slides and chats, a gif plays the run with its title and captions, for up to 60 seconds plus pauses.
 A png with -captions shows one moment of it. Both accept several views: -view ring,logs. For Chinese, use a
-link such as '/embed?s=raft-leader-crash&lang=zh'.
+link such as "/embed?s=raft-leader-crash&lang=zh".
 
 A recording that replays differently (see "parley help replay") is not exported, because the result would
 show something that never happened. The exit status is then 4.

@@ -166,10 +166,10 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	local.Kill()
 
 	code := codeInManual(t, "VitePress")
-	if len(code) != 5 {
-		t.Fatalf("want two lines of configuration and three commands: %q", code)
+	if len(code) != 6 {
+		t.Fatalf("want two lines of configuration, three commands and a link: %q", code)
 	}
-	export, build, check := code[2], code[3], code[4]
+	export, build, check, pageLink := code[2], code[3], code[4], code[5]
 
 	checkout, err := os.Getwd()
 	must(err)
@@ -189,7 +189,7 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	paxos := `-view flow "` + filepath.Join(checkout, "web/app/figure/testdata/lost-accept.txt") + `"`
 	post := "# Post\n\n" + shell(strings.Replace(export, "LINK", raft, 1)) + "\n" + captionLink + "\n\n"
 	post += shell(strings.Replace(export, "LINK", paxos, 1)) + strings.Repeat("\nA paragraph.\n", 30)
-	post += "\n" + `**[the run](/a/b/figures/mine.html){target="_self"}**` + "\n"
+	post += "\n**" + strings.Replace(pageLink, "NAME", "mine", 1) + "**\n"
 	const icon = `transformHead: () => [["link", {rel: "icon", href: "data:,"}]],`
 	must(os.CopyFS(dir, fstest.MapFS{
 		".vitepress/config.mjs": {Data: []byte(`export default {base: "/a/b/",` + icon + code[0] + code[1] + `}`)},
