@@ -133,6 +133,29 @@ func TestExtendedNoWebAssembly(t *testing.T) {
 	p.Wait(`document.body.innerText.includes("cannot run WebAssembly")`)
 }
 
+// A browser that lacks an essential feature is told so in the visitor's language, and gets no button to try again.
+func TestExtendedAnOldBrowserIsToldSo(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	server := Serve(t)
+	const noContainers = `CSS.supports = (condition) => !condition.includes("container")`
+	for _, c := range []struct{ lack, path, want string }{
+		{`delete CanvasRenderingContext2D.prototype.roundRect`, "/embed?s=raft-leader-crash", "too old"},
+		{`delete globalThis.DecompressionStream`, "/learn/leader-crash", "too old"},
+		{noContainers, "/", "too old"},
+		{noContainers, "/embed?lesson=leader-crash&lang=zh", "浏览器太旧"},
+	} {
+		p := New(t, server)
+		p.before(c.lack)
+		p.Expect("parley: old")
+		p.Go(c.path)
+		p.Wait(`document.body.innerText.includes("` + c.want + `")`)
+		if Eval[bool](p, `document.querySelector("#boot-again").checkVisibility()`) {
+			t.Errorf("%s offers a restart, which cannot help", c.path)
+		}
+	}
+}
+
 // forbidStorage makes the getters of storage throw, as they do if the visitor blocks site data.
 const forbidStorage = `for (const name of ["localStorage", "sessionStorage", "indexedDB"]) {
 	Object.defineProperty(window, name, {get() { throw new DOMException("Access is denied.", "SecurityError") }});

@@ -69,7 +69,7 @@ func TestExtendedExportedFigureInABlog(t *testing.T) {
 		}
 		expect := func(scheme string) {
 			t.Helper()
-			p.Wait(inFigure(id, `getComputedStyle(root.documentElement).colorScheme`) + ` === ` + quote(scheme))
+			p.Wait(inFigure(id, `getComputedStyle(root.documentElement).colorScheme.replace(" only", "")`) + ` === ` + quote(scheme))
 		}
 
 		setSystem("dark")

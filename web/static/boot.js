@@ -117,8 +117,15 @@ if (node) {
         () => {},
     );
 }
+
+// Parley cannot do without these features. A browser that has them may try, even if it is older than the README says.
+const hasInterfaces = "roundRect" in CanvasRenderingContext2D.prototype && "DecompressionStream" in window;
+const hasLayout = CSS.supports("(height: 1dvh) and (container-type: size)");
+const needsLayout = !figure || figure.options.lesson; // a plain figure is still readable without it
 if (figure?.alone) {
     // embedded.js says why the figure cannot run.
+} else if (!hasInterfaces || (needsLayout && !hasLayout)) {
+    fail("old", "roundRect, DecompressionStream, dvh or container queries are missing");
 } else if (typeof WebAssembly !== "object" || !WebAssembly.instantiateStreaming) {
     fail("no-wasm", "WebAssembly.instantiateStreaming is missing");
 } else {

@@ -1,5 +1,5 @@
-// The header of every page (server/site/sitegen/templates/header.html): theme, language and search. It runs before
-// anything is painted, so that a page never flashes in the wrong theme.
+// The header of every page (server/site/sitegen/templates/header.html): menu, theme, language and search. It runs
+// before anything is painted, so that a page never flashes in the wrong theme.
 import {store, stored} from "./shared/storage.js";
 import {useTheme} from "./shared/theme.js";
 import {connectSearch} from "./site/search.js";
@@ -16,6 +16,27 @@ function toggleTheme() {
     document.dispatchEvent(new CustomEvent("parley-theme", {detail: theme})); // the playground repaints its canvases
 }
 
+// connectMenu closes the menu of a phone on Escape, and when the visitor taps or moves the focus elsewhere. The toggle
+// is a <details>, which opens without scripts. A popover would do all of this, but needs Chrome 114 or Safari 17.
+function connectMenu(toggle) {
+    const closeIfOutside = ({target}) => {
+        if (!target.closest?.("#site-menu-toggle, #site-menu")) {
+            toggle.open = false;
+        }
+    };
+    addEventListener("pointerdown", closeIfOutside, true);
+    addEventListener("focusin", closeIfOutside, true);
+
+    const closeOnEscape = (event) => {
+        if (event.key === "Escape" && toggle.open) {
+            event.stopPropagation(); // the playground has its own use for the key
+            toggle.open = false;
+            toggle.querySelector("summary").focus();
+        }
+    };
+    addEventListener("keydown", closeOnEscape, true);
+}
+
 addEventListener("DOMContentLoaded", () => {
     const header = document.querySelector(".site");
     if (!header) {
@@ -29,5 +50,6 @@ addEventListener("DOMContentLoaded", () => {
             location.reload();
         });
     }
+    connectMenu(header.querySelector("#site-menu-toggle"));
     connectSearch(header);
 });

@@ -18,6 +18,16 @@ import (
 	"parley/web/texts"
 )
 
+// oldestBrowsers are those that README.md promises. For them, esbuild adds prefixes and flattens nested styles. It does not
+// replace missing features, so features_test.go looks for those. Chrome 109 is the last release for Windows 7, and
+// Safari 16 the last for the iPhone 8 and X.
+var oldestBrowsers = []api.Engine{
+	{Name: api.EngineChrome, Version: "109"},
+	{Name: api.EngineFirefox, Version: "128"},
+	{Name: api.EngineSafari, Version: "16.4"},
+	{Name: api.EngineIOS, Version: "16.4"},
+}
+
 // addScripts adds the scripts and style sheets in a folder and in its subfolder "root", minified.
 // Each script contains the modules that it imports. The other folders have only modules.
 func (s *siteSource) addScripts(folder string) error {
@@ -44,6 +54,8 @@ func (s *siteSource) addScripts(folder string) error {
 		Bundle: true, Format: api.FormatIIFE, External: []string{"../assets/*"}, Define: facts,
 		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true,
 		LegalComments: api.LegalCommentsNone, Charset: api.CharsetUTF8,
+		Engines: oldestBrowsers,
+		Target:  api.ES2019, // even older browsers must be able to parse boot.js, which tells them that they are too old
 	})
 	// esbuild only warns of syntax errors in CSS.
 	if mistakes := slices.Concat(result.Errors, result.Warnings); len(mistakes) > 0 {

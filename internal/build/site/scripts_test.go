@@ -44,6 +44,25 @@ func TestModulesAreBundled(t *testing.T) {
 	}
 }
 
+// The bundler rewrites what the oldest browsers cannot read. Even older ones must be able to parse boot.js.
+func TestAssetsAreRewrittenForOldBrowsers(t *testing.T) {
+	s := bundled(t, nil)
+	for _, c := range []struct{ file, text, why string }{
+		{"base.css", "-webkit-mask:", "icons are squares in Chrome 109"},
+		{"board.css", "-webkit-user-select:", "Safari selects the text of cells"},
+	} {
+		if !strings.Contains(string(s.Assets[c.file]), c.text) {
+			t.Errorf("%s lacks %s, so %s", c.file, c.text, c.why)
+		}
+	}
+	if strings.Contains(string(s.Assets["page.css"]), "&") {
+		t.Error("page.css has nested rules")
+	}
+	if strings.Contains(string(s.Assets["boot.js"]), "??") {
+		t.Error("boot.js has syntax that is newer than ES2019")
+	}
+}
+
 func TestMistakesInCSSAreReported(t *testing.T) {
 	for _, mistake := range []string{".a { color red; }", ".a { color: red;", `@import "none.css";`} {
 		folder := t.TempDir()

@@ -5,10 +5,11 @@ import (
 	"syscall/js"
 )
 
-// Selectors of rows in the list of rules.
+// Selectors of rows in the list of rules. In this file, :has is wrapped in :is, so that a browser without it
+// (Firefox before 121) finds nothing instead of throwing.
 const (
 	linkedOptionSelector = ".dial[data-wanted]"
-	openRuleSelector     = ".rules li:has(.without)" // only an open rule explains what happens without it
+	openRuleSelector     = ".rules :is(li:has(.without))" // only an open rule explains what happens without it
 )
 
 // scrollRules scrolls the list of rules to the part that has changed: the top if the order is new, the option that a
@@ -36,7 +37,7 @@ func (b *browser) scrollRules() {
 // In a task that is not solved, it finds the latest hint, and the buttons below a setback.
 const explanationSelector = ".page:not([data-play=lead], [data-play=wall]) " +
 	":is(.done:not([hidden]), .setback:not([hidden]) + .help, .answers button[aria-pressed=true]:has(.because:not([hidden]))), " +
-	".page[data-mode=task] .hints:has(+ .done[hidden]) li:last-child"
+	".page[data-mode=task] :is(.hints:has(+ .done[hidden])) li:last-child"
 
 // updateCard sets the link of the card and scrolls it, when its content has changed.
 func (b *browser) updateCard() {

@@ -24,7 +24,7 @@ export function showProgress() {
             : sentences["boot.loading"].replace("{done}", Math.floor((100 * loaded) / bar.max));
 }
 
-// fail says that the page cannot go on, when its program cannot say it: "no-wasm", "load", "blocked" or "stopped".
+// fail says that the page cannot go on, when its program cannot say it: "old", "no-wasm", "load", "blocked" or "stopped".
 export function fail(kind, detail) {
     console.error("parley:", kind, detail);
     failure = kind;
@@ -41,7 +41,7 @@ export function showFailure() {
     const text = document.getElementById("boot-text");
     if (text && failure) {
         text.textContent = sentences[`boot.${failure}`];
-        document.getElementById("boot-again").hidden = failure === "no-wasm";
+        document.getElementById("boot-again").hidden = failure === "old" || failure === "no-wasm";
     }
 }
 

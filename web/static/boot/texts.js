@@ -20,6 +20,8 @@ export const sentences = {
     "time.replay": "Replay",
     "boot.no-wasm":
         "This browser cannot run WebAssembly, which Parley needs. A strict security setting may have turned it off. Allow it for this site, or try a current version of another browser.",
+    "boot.old":
+        "This browser is too old for Parley. Update it, or open this page in Chrome 109, Firefox 128, Safari 16.4 or newer.",
     "boot.load": "Parley failed to load. The network or the server may be down.",
     "boot.blocked": "The engine’s Web Worker could not start. A browser extension or a setting may be blocking it.",
     "boot.stopped": "The page has crashed. Your run is saved and will be restored when you restart.",

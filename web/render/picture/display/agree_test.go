@@ -66,7 +66,7 @@ func TestStyleSheetHasTheSameColors(t *testing.T) {
 	}
 	hex := func(c RGBA) string { return "#" + strconv.FormatUint(uint64(c>>8|1<<24), 16)[1:] }
 	for i := 1; i < len(lightHues); i++ {
-		want := ".hue-" + strconv.Itoa(i) + " { --hue: light-dark(" + hex(lightHues[i].fill) + ", " + hex(darkHues[i].fill) + "); }"
+		want := ".hue-" + strconv.Itoa(i) + " { --hue: var(--light, " + hex(lightHues[i].fill) + ") var(--dark, " + hex(darkHues[i].fill) + "); }"
 		if !strings.Contains(css, want) {
 			t.Errorf("base.css does not say %s", want)
 		}
