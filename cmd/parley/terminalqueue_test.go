@@ -5,6 +5,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -151,18 +152,21 @@ func TestTheLastLinesReachTheTerminal(t *testing.T) {
 	}
 }
 
-func TestALogFileIsNotQueued(t *testing.T) {
-	file, err := os.Create(filepath.Join(t.TempDir(), "log"))
-	if err != nil {
+// A queue may drop lines, so a log in a file or a pipe gets none.
+func TestOnlyATerminalIsQueued(t *testing.T) {
+	file, errFile := os.Create(filepath.Join(t.TempDir(), "log"))
+	reader, pipe, errPipe := os.Pipe()
+	if err := errors.Join(errFile, errPipe); err != nil {
 		t.Fatal(err)
 	}
-	defer file.Close()
-	inv := &invocation{stdout: file, stderr: file}
-	inv.queueTerminalOutput("text")
+	defer reader.Close()
 
-	count := printLines(inv)
-	written, err := os.ReadFile(file.Name())
-	if got := strings.Count(string(written), "\n"); err != nil || got != count {
-		t.Errorf("the file has %d of %d lines: %v", got, count, err)
+	for _, out := range []*os.File{file, pipe} {
+		inv := &invocation{stdout: out, stderr: out}
+		inv.queueTerminalOutput("text")
+		if inv.stdout != out || inv.stderr != out {
+			t.Errorf("%s is written through a %T and a %T", out.Name(), inv.stdout, inv.stderr)
+		}
+		out.Close()
 	}
 }

@@ -77,11 +77,11 @@ func TestExtendedALostHandshakeIsEnded(t *testing.T) {
 	tier.Extended.Require(t)
 	c := newClass(t, lesson, serve)
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: strings.TrimPrefix(c.server.URL, "http://")})
-	var losesNext atomic.Bool
-	lost := make(chan struct{}, 1)
+	var isDown atomic.Bool
+	var lost atomic.Int32
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Upgrade") != "" && losesNext.Swap(false) {
-			lost <- struct{}{}
+		if r.Header.Get("Upgrade") != "" && isDown.Load() {
+			lost.Add(1)
 			<-r.Context().Done()
 			return
 		}
@@ -95,31 +95,24 @@ func TestExtendedALostHandshakeIsEnded(t *testing.T) {
 	c.do(frame.Conduct{Verb: frame.Play})
 	c.on(10 * consensus.Millisecond)
 
-	for _, event := range []string{"online", "none"} {
-		duringOutage([]*Page{phone.Page}, func() {
-			// The tab replaces its socket, which crashes no node. The handshake of the new one is lost.
-			losesNext.Store(true)
-			for deadline := time.Now().Add(patience); len(lost) == 0; {
-				if time.Now().After(deadline) {
-					t.Fatal("the tab has kept its old socket")
-				}
-				if losesNext.Load() {
-					Eval[bool](phone.Page, `dispatchEvent(new Event("offline")) && dispatchEvent(new Event("online"))`)
-				}
-				time.Sleep(time.Second)
+	duringOutage([]*Page{phone.Page}, func() {
+		// While the network flaps, each "online" ends a handshake. Their timeouts alone would take longer than the test waits.
+		const flaps = int32(patience/(20*time.Second)) + 3
+		isDown.Store(true)
+		for deadline := time.Now().Add(patience); lost.Load() < flaps; time.Sleep(500 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("the tab has begun only %d handshakes", lost.Load())
 			}
-			<-lost
-			c.until("the phone is away", func(v *bot.View) bool { return v.Room.Seats[0].State == frame.SeatAway })
+			Eval[bool](phone.Page, `dispatchEvent(new Event("offline")) && dispatchEvent(new Event("online"))`)
+		}
+		c.until("the phone is away", func(v *bot.View) bool { return v.Room.Seats[0].State == frame.SeatAway })
 
-			// Chromium would end the handshake by itself after four minutes, which is longer than the test waits.
-			if event == "online" {
-				Eval[bool](phone.Page, `dispatchEvent(new Event("offline")) && dispatchEvent(new Event("online"))`)
-			}
-			c.until("the phone is back", func(v *bot.View) bool { return v.Room.Seats[0].State == frame.SeatInTab })
-		})
-		c.on(10 * consensus.Millisecond)
-		c.done(0) // no crash
-	}
+		// Then it returns without an event. Chromium would end the last handshake only after four minutes.
+		isDown.Store(false)
+		c.until("the phone is back", func(v *bot.View) bool { return v.Room.Seats[0].State == frame.SeatInTab })
+	})
+	c.on(10 * consensus.Millisecond)
+	c.done(0) // no node has crashed
 }
 
 // Outside a room, nothing tells the page of a restart. It asks when the visitor returns to its window.

@@ -30,13 +30,22 @@ func (r *Room) handleHello(now RealTime, c *conn, hello *frame.Hello) {
 // readmitMember connects a tab that has sent the token of a member, or closes its connection with the reason.
 func (r *Room) readmitMember(now RealTime, c *conn, hello *frame.Hello) {
 	m := r.memberByToken(hello.Token)
-	switch {
-	case m == nil:
+	if m == nil {
 		r.closeConn(c, frame.CloseUnknownToken, "nobody in this room has this token")
+		return
+	}
+
+	// A tab may replace its socket in the middle of a handshake, and the close frame may be lost. The abandoned socket must
+	// not count as another tab, whether its Hello is still waiting or arrives only now.
+	waiting := r.secondTab(m)
+	if waiting != nil && waiting.waitingHello.Instance == hello.Instance && r.openedBefore(waiting, c) {
+		r.closeConn(waiting, frame.CloseReconnect, "this tab has reconnected")
+	}
+
+	switch {
 	case m.conn == nil:
 		r.connectMember(now, c, m, hello)
 	case m.conn.workerInstance == hello.Instance && r.openedBefore(c, m.conn):
-		// The network has delayed this Hello, and the tab has replaced its socket meanwhile.
 		r.closeConn(c, frame.CloseReconnect, "this tab has reconnected")
 	case m.conn.workerInstance == hello.Instance:
 		old := m.conn
