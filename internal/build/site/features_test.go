@@ -21,8 +21,8 @@ import (
 	"parley/internal/tier"
 )
 
-// This file holds the page's sources against MDN's compatibility data. The linters for this job (Biome's useBaseline, and
-// ESLint's plugins) do not look into custom properties, nested functions, or the selectors and calls in Go.
+// This file holds the page's sources against MDN's compatibility data. The Baseline rules of Biome and ESLint are not
+// enough, because they do not look into custom properties, nested functions, or the selectors and calls in Go.
 //
 // Scripts are judged by names alone, so a new member goes unnoticed if an old one has the same name, such as Iterator's map.
 
