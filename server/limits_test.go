@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime/debug"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"testing/synctest"
 	"time"
 
 	"parley/internal/tier"
+	"parley/server/relay/bot"
 	"parley/server/roomhttp"
 	"parley/server/site"
 	"parley/server/site/dist"
@@ -25,6 +27,74 @@ func TestTheRelayFitsTheMemoryLimit(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(memoryLimit << 20))
 	if l := defaults().RelayLimits; l.ProgramMemoryBytes == 0 || l.RoomsMemoryBytes+l.AllQueueBytes > memoryLimit<<20 {
 		t.Errorf("within %d MiB, the limits are %+v", memoryLimit, l)
+	}
+}
+
+// Go's limit is a soft one, so the heap's must be lower than the server's.
+func TestTheHeapLeavesAReserve(t *testing.T) {
+	undo := tuneRuntime(memoryLimit << 20)
+	defer undo()
+	if got := debug.SetMemoryLimit(-1); got >= memoryLimit<<20 {
+		t.Errorf("within %d MiB, the heap may take %d", memoryLimit, got>>20)
+	}
+}
+
+func TestBehindAProxyEachClientHasItsOwnLinks(t *testing.T) {
+	pages, err := dist.Site()
+	if err != nil {
+		tier.Basic.Missing(t, err)
+	}
+	o := defaults()
+	o.BehindProxy, o.DataDir = true, t.TempDir()
+	short, _, err := o.openLinks(pages, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, link := site.Handler(pages, short), crashLink(t)
+	share := func(client string) int {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/s", strings.NewReader(link))
+		r.Header.Set("X-Forwarded-For", client)
+		h.ServeHTTP(w, r)
+		return w.Code
+	}
+
+	for n := 0; share("203.0.113.7") != http.StatusTooManyRequests; n++ {
+		if n > 1000 {
+			t.Fatal("links are not limited")
+		}
+	}
+	if status := share("198.51.100.1"); status != http.StatusCreated {
+		t.Errorf("another client gets the status %d", status)
+	}
+}
+
+func TestBehindAProxyEachClientHasItsOwnSockets(t *testing.T) {
+	pages, err := dist.Site()
+	if err != nil {
+		tier.Basic.Missing(t, err)
+	}
+	o := defaults()
+	o.BehindProxy, o.RelayLimits.ConnsPerClient = true, 1
+	rooms, h, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := httptest.NewServer(site.Handler(pages, rooms, h))
+	defer s.Close()
+	defer func() { _ = rooms.Stop(t.Context()) }()
+	created, err := bot.CreateRoom(from("192.0.2.1"), s.URL, "nodes 1\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for _, client := range []string{"192.0.2.1", "192.0.2.2"} {
+		b := bot.Join(bot.Config{URL: s.URL, Client: from(client), Room: created.ID})
+		defer b.Leave()
+		if _, err := b.WaitUntil(ctx, func(v *bot.View) bool { return len(v.Room.Members) > 0 }); err != nil {
+			t.Fatalf("%s does not get in: %v", client, err)
+		}
 	}
 }
 

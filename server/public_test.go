@@ -246,3 +246,13 @@ func TestOnlyAProxyMayNameTheClient(t *testing.T) {
 		}
 	}
 }
+
+// Anyone can send X-Forwarded-For, and a public URL does not prove that a proxy replaces it.
+func TestAPublicURLTrustsNoProxy(t *testing.T) {
+	o, r := defaults(), httptest.NewRequest("GET", "/", nil)
+	o.SiteURL = "https://parley.example"
+	r.Header.Set("X-Forwarded-For", "203.0.113.7")
+	if got := o.clientOf(r); got != "192.0.2.1" { // the address of httptest's connections
+		t.Errorf("the client is %q", got)
+	}
+}

@@ -85,6 +85,16 @@ func TestFramesReadBack(t *testing.T) {
 	}
 }
 
+// The Worker asks for the type of a message before anything else has checked its length.
+func TestAShortMessageHasNoType(t *testing.T) {
+	hello := Append(nil, 0, &Hello{})
+	for n := range headerSize {
+		if HasType(hello[:n], &Hello{}) {
+			t.Errorf("%d bytes have a type", n)
+		}
+	}
+}
+
 func TestMalformedFramesAreRefused(t *testing.T) {
 	encoded := func(f Frame, body ...byte) []byte { return append(Append(nil, 0, f)[:headerSize], body...) }
 	huge := []byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1}

@@ -58,6 +58,17 @@ func TestKnocking(t *testing.T) {
 	}
 }
 
+func TestANewRunDoesNotReachTheDoor(t *testing.T) {
+	l, ada, ben := lockedRoom(t)
+	eve := l.guest("Eve")
+	before := ben.opened
+	ada.ask(frame.Load{Script: "nodes 3\n"})
+	l.until(Second)
+	if ben.opened != before+1 || !eve.isAtDoor() {
+		t.Errorf("a member has got %d new scripts, and a newcomer at the door %d", ben.opened-before, eve.opened)
+	}
+}
+
 func TestAKnockEnds(t *testing.T) {
 	for name, test := range map[string]struct {
 		do   func(*lab, *tab)

@@ -219,6 +219,26 @@ func TestALie(t *testing.T) {
 	}
 }
 
+// Somebody who once held a node must not be able to answer for its present tab, which would be sent away for the lie.
+func TestAFormerHolderCannotAnswerForANode(t *testing.T) {
+	l := newLab(t, "nodes 3\n", 1)
+	ada, ben, eve := l.enter("Ada", l.owner, ""), l.guest("Ben"), l.guest("Eve")
+	eve.conduct(frame.Claim, 1, 0)
+	eve.conduct(frame.Release, 1, 0)
+	l.pump()
+	ben.conduct(frame.Claim, 1, 0)
+	l.pump()
+
+	ben.lag = 100 * Millisecond // so that Eve answers first
+	ada.conduct(frame.Play, 0, 0)
+	l.pump()
+	eve.sends(frame.EncodeDone(l.room.seat(1).currentTask.Place, &consensus.Effects{Halts: true})...)
+	l.until(Second)
+	if !ben.open || len(ada.dids) > 0 {
+		t.Errorf("the honest tab is closed with %d, and the run has the actions %q", ben.code, ada.dids)
+	}
+}
+
 func TestALieInTheLastStepCostsTheNode(t *testing.T) {
 	for _, actions := range []string{"at 500ms kill n5\n", "at 500ms stop n5\nat 500ms restart n5\n"} {
 		l, tabs := class(t, "engine redis\nnodes 5\n"+actions, 10)

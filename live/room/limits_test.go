@@ -139,6 +139,29 @@ func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 	sees(ada, 2, 3)
 }
 
+func TestTheReplyToAnAnswerHidesTheOthers(t *testing.T) {
+	l, ada, fay, _ := lessonRoom(t) // the third member does not answer, so the question stays open
+	number := l.pose(ada, 1)
+	ada.ask(frame.Choose{QuestionNumber: number, Choice: 2})
+	fay.ask(frame.Choose{QuestionNumber: number, Choice: 2})
+	l.pump()
+
+	hal := l.guest("Hal")
+	l.room.questions.lastSentAt = l.now // delays the next broadcast, which would replace the reply
+	hal.ask(frame.Choose{QuestionNumber: number, Choice: 1})
+	l.pump()
+
+	answers := hal.asked.List[0].Given
+	if len(answers) != 3 {
+		t.Fatalf("the reply has the answers %+v", answers)
+	}
+	for _, given := range answers {
+		if isOwn := given.Member == hal.joined.Member; isOwn == (given.Choice == frame.Hidden) {
+			t.Errorf("member %d sees %+v", hal.joined.Member, given)
+		}
+	}
+}
+
 // A latecomer gets the history of a long run in pieces, however many small frames it has. So no queue overflows.
 func TestLateComersGetPieces(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 93)

@@ -176,3 +176,15 @@ func TestAddedNodesReplaceSpareHolders(t *testing.T) {
 		t.Errorf("the seats are %+v, with %d spare holders", owner.room.Seats, len(l.room.spareHolders))
 	}
 }
+
+func TestEarlierRunsShareOneLimit(t *testing.T) {
+	r := newLab(t, "nodes 1\n", 1).room
+	half := earlierRun{Past: frame.Past{Script: strings.Repeat("x", earlierRunsBytesMax/2)}}
+	for range 3 {
+		r.earlierRuns = append(r.earlierRuns, half)
+		r.trimEarlierRuns()
+	}
+	if len(r.earlierRuns) != 2 {
+		t.Errorf("%d runs of half the limit are kept", len(r.earlierRuns))
+	}
+}

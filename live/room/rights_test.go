@@ -72,6 +72,26 @@ func TestRights(t *testing.T) {
 	l.same()
 }
 
+// An action may have to wait for its turn, and its sender may have lost the right to it by then.
+func TestAWaitingActionNeedsItsRightAgain(t *testing.T) {
+	for rights, wantActions := range map[frame.Rights]int{frame.MayAct: 1, frame.MayWatch: 0} {
+		l := newLab(t, "nodes 3\n", 1)
+		ada, eve := l.enter("Ada", l.owner, ""), l.guest("Eve")
+		ada.conduct(frame.SetRights, 0, uint64(frame.MayAct))
+		ada.conduct(frame.Play, 0, 0)
+		l.until(Second)
+
+		l.room.throttledUntil = l.now + Second
+		eve.act("crash n1")
+		l.pump()
+		ada.conduct(frame.SetRights, 0, uint64(rights))
+		l.until(2 * Second)
+		if len(ada.dids) != wantActions {
+			t.Errorf("with the rights %d, a guest has done %q", rights, ada.dids)
+		}
+	}
+}
+
 // The room's key opens the room as an owner on any device, after a restart of the relay too. The first owner stays
 // one, and a token does not show the key.
 func TestTheKey(t *testing.T) {

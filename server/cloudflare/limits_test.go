@@ -1,6 +1,7 @@
 package cloudflare
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -70,6 +71,36 @@ func TestPicturesAreLimited(t *testing.T) {
 		r, _ := ask(t, "GET", fmt.Sprintf("%s%s?t=%dms", l.URL, picture, millis), "", "CF-Connecting-IP", string(from))
 		return r.StatusCode == http.StatusOK
 	})
+}
+
+// The test lowers the limit, because 4 MiB of pictures take too long. It also marks the answers of the cache.
+func TestExtendedThePictureCacheIsBounded(t *testing.T) {
+	tier.Extended.Require(t)
+	const bytesMax = 64 << 10
+	edits := fmt.Sprintf(`${1}%d${2}, ["Cached", "yes"]`, bytesMax)
+	l := own(t, editedBuild(t, "pictures.mjs", `(?s)(bytesMax = )[^;]*(.*\[\.\.\.headers)`, edits))
+	t.Parallel()
+	get := func(millis int) (size int, wasCached bool) {
+		r, body := ask(t, "GET", fmt.Sprintf("%s/s/raft-leader-crash.svg?t=%dms", l.URL, millis), "")
+		if r.StatusCode != http.StatusOK {
+			t.Fatalf("a picture gets %d %.200s", r.StatusCode, body)
+		}
+		return len(body), r.Header.Get("Cached") != ""
+	}
+
+	const first = 700
+	last := first - 1
+	for total := 0; total <= bytesMax; {
+		last++
+		size, _ := get(last)
+		total += size
+	}
+	if _, wasCached := get(last); !wasCached {
+		t.Error("the newest picture is not cached")
+	}
+	if _, wasCached := get(first); wasCached {
+		t.Errorf("all %d pictures are cached, although they exceed the limit", last-first+1)
+	}
 }
 
 // openLarge returns a room of a creator whose run takes about 11 MiB for each second of growth. Then it goes on quietly.
@@ -273,6 +304,29 @@ func TestExtendedClosedSocketsCount(t *testing.T) {
 	c.undisturbed()
 }
 
+// Cloudflare sets CF-Connecting-IP, but passes on what a visitor has put into other headers.
+func TestExtendedAVisitorCannotChooseTheirAddress(t *testing.T) {
+	tier.Extended.Require(t)
+	l := start(t)
+	t.Parallel()
+	url := l.URL + "/rooms/" + open(t, l.URL, 1).room + "/socket"
+	stranger := &http.Client{Transport: newcomer()}
+
+	const socketsMax = 200 // as in room.mjs
+	for range socketsMax + 1 {
+		claimed := string(newcomer())
+		header := http.Header{"X-Forwarded-For": {claimed}, "X-Real-Ip": {claimed}, "True-Client-Ip": {claimed}}
+		ws, r, err := websocket.Dial(t.Context(), url, &websocket.DialOptions{HTTPClient: stranger, HTTPHeader: header})
+		if r != nil && r.StatusCode == http.StatusTooManyRequests {
+			return
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = ws.CloseNow() })
+	}
+	t.Error("the stranger has more sockets than one client may have")
+}
+
 func TestExtendedLongHeadsAreRefused(t *testing.T) {
 	tier.Extended.Require(t)
 	l := start(t)
@@ -281,6 +335,30 @@ func TestExtendedLongHeadsAreRefused(t *testing.T) {
 		if r, _ := ask(t, "GET", l.URL+"/healthz", "", "Cookie", strings.Repeat("x", size)); r.StatusCode != want {
 			t.Errorf("a cookie of %d bytes gets %d", size, r.StatusCode)
 		}
+	}
+}
+
+// The Worker reads one byte more than the API takes, and neither waits nor reserves memory for the rest.
+func TestExtendedAClaimedLengthTakesNoMemory(t *testing.T) {
+	tier.Extended.Require(t)
+	l := start(t)
+	t.Parallel()
+	conn, err := net.Dial("tcp", strings.TrimPrefix(l.URL, "http://"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	_ = conn.SetDeadline(time.Now().Add(waitMax))
+
+	const claimedBytes, sentBytes = 64 << 20, 64<<10 + 1
+	fmt.Fprintf(conn, "POST /s HTTP/1.1\r\nHost: parley\r\nCF-Connecting-IP: %s\r\nContent-Length: %d\r\n\r\n%s",
+		newcomer(), claimedBytes, strings.Repeat("x", sentBytes))
+	r, err := http.ReadResponse(bufio.NewReader(conn), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.StatusCode != http.StatusRequestEntityTooLarge {
+		t.Errorf("the request gets the status %d", r.StatusCode)
 	}
 }
 
@@ -323,6 +401,24 @@ func stoppedRoom(t *testing.T, build string) (options Options, id string) {
 		t.Skip(err)
 	}
 	return options, c.room
+}
+
+// The test lowers the size of a part from 1 MiB, so that an ordinary record has several.
+func TestExtendedARecordInPartsSurvivesAKill(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	options, id := stoppedRoom(t, editedBuild(t, "room.mjs", `(partMax = )[^;]*`, "${1}50"))
+	l := ownWith(t, options)
+
+	c := &class{T: t, bots: []*bot.Bot{bot.Join(bot.Config{URL: l.URL, Room: id, Name: "Ada"})}}
+	t.Cleanup(c.bots[0].Leave)
+	hasRun := func(v *bot.View) bool { return v.Head.EventCount > 100 }
+	v := c.until(0, func(v *bot.View) bool {
+		return hasRun(v) || v.DisconnectCount > 0 || v.Connection.State == frame.Closed
+	})
+	if err := v.VerifyReplay(); !hasRun(&v) || err != nil {
+		t.Errorf("the room has %d events, and the connection is %+v: %v", v.Head.EventCount, v.Connection, err)
+	}
 }
 
 func TestExtendedFailedReplayIsLogged(t *testing.T) {

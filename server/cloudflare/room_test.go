@@ -222,6 +222,30 @@ func TestAMinuteOfHibernation(t *testing.T) {
 	}
 }
 
+// A new room's alarm is set for five minutes, when it expires unused. A socket that sends no Hello must be closed long
+// before that. The test lowers the limit for timers, so that this deadline needs the alarm too.
+func TestExtendedAnEarlierDeadlineMovesTheAlarm(t *testing.T) {
+	tier.Extended.Require(t)
+	l := own(t, editedBuild(t, "room.mjs", `(timerMaxMs = )[^;]*`, "${1}1000"))
+	t.Parallel()
+	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, l.URL, "nodes 3\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ws, err := dialRaw(t, l.URL, made.ID, newcomer())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// If the object was evicted meanwhile, the code is that of a restart.
+	ctx, cancel := context.WithTimeout(t.Context(), waitMax)
+	defer cancel()
+	_, _, err = ws.Read(ctx)
+	if code := websocket.CloseStatus(err); code != frame.CloseBadHello && code != websocket.StatusServiceRestart {
+		t.Errorf("the socket ends with %v", err)
+	}
+}
+
 // TestExtendedTrap makes Go fail in one room. Its connections are closed with code 1011, and reconnect to the same run. The
 // other rooms of the isolate lose their program too, but their members do not notice.
 func TestExtendedTrap(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"parley/consensus/catalog/library"
+	"parley/internal/tier"
+	"parley/server/site/dist"
 	"parley/web/render/export/snippet"
 	"parley/web/texts"
 )
@@ -69,6 +71,29 @@ func TestHostileTitle(t *testing.T) {
 	}
 	if _, body := ask(h, "GET", "/oembed?url="+url.QueryEscape("https://parley.example/s/"+id), ""); !strings.Contains(body, "#93;“＞＜script＞alert(1)") {
 		t.Errorf("the title of the iframe is not fit to be pasted:\n%s", body)
+	}
+}
+
+// "parley export" takes the folder of anybody's lesson.
+func TestTheTitleOfALessonIsEscaped(t *testing.T) {
+	if _, err := dist.Site(); err != nil {
+		tier.Basic.Missing(t, err)
+	}
+	const markup = "<img id=mine>"
+	read := func(name string) ([]byte, error) {
+		b, err := dist.ReadFile(name)
+		if strings.HasSuffix(name, ".txt") {
+			b = []byte(strings.ReplaceAll(string(b), "\ntitle: ", "\ntitle: "+markup))
+		}
+		return b, err
+	}
+
+	figure, err := LessonFigure(read, "all-candidates", Look{}, "")
+	if err != nil || !strings.Contains(figure.Title, markup) {
+		t.Fatalf("the title is %q: %v", figure.Title, err)
+	}
+	if strings.Contains(string(figure.Page), markup) {
+		t.Error("the page has the title as markup")
 	}
 }
 

@@ -51,6 +51,25 @@ func TestUnreadResponsesAreBounded(t *testing.T) {
 	}
 }
 
+// Apart from the shared programs, a download takes memory of its own until it is read.
+func TestUnreadDownloadsAreBounded(t *testing.T) {
+	embed := []byte(`<meta charset="utf-8">` + testEmbed)
+	files := fstest.MapFS{"embed.html": {Data: embed}, "licenses.txt": {Data: make([]byte, clientBytesMax/2)}}
+	h := mounted(t, Config{ReadSiteFile: files.ReadFile, PlaygroundHTML: []byte(testPage), EmbedHTML: embed})
+	begun, end := make(chan int), make(chan struct{})
+	var requests sync.WaitGroup
+	defer requests.Wait()
+	defer close(end)
+
+	for _, want := range []int{http.StatusOK, http.StatusServiceUnavailable} {
+		r := httptest.NewRequest("GET", "/s/raft-leader-crash.html", nil)
+		requests.Go(func() { h.ServeHTTP(stalled{httptest.NewRecorder(), begun, end}, r) })
+		if status := <-begun; status != want {
+			t.Errorf("a download gets the status %d, want %d", status, want)
+		}
+	}
+}
+
 // All downloads of figures hold the same programs. So a class gets them at once, however many others are unread.
 func TestDownloadsShareTheirPrograms(t *testing.T) {
 	embed := []byte(`<meta charset="utf-8">` + testEmbed + "/assets/app.wasm")
