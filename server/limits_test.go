@@ -118,7 +118,7 @@ func TestGuessesAreLimited(t *testing.T) {
 	t.Error("guesses are not limited")
 }
 
-// A download that takes a minute uses up the budget of its client.
+// A download that takes a minute uses up the budget of its client, and not that of others behind the same proxy.
 func TestLongWorkIsCharged(t *testing.T) {
 	pages, err := dist.Site()
 	if err != nil {
@@ -126,6 +126,7 @@ func TestLongWorkIsCharged(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		o := defaults()
+		o.BehindProxy = true
 		o.ReadSiteFile = func(name string) ([]byte, error) {
 			time.Sleep(time.Minute)
 			return pages.ReadFile(name)
@@ -135,11 +136,19 @@ func TestLongWorkIsCharged(t *testing.T) {
 			t.Fatal(err)
 		}
 		h := site.Handler(pages, short)
-		h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/s/raft-leader-crash.html", nil))
-		w := httptest.NewRecorder()
-		h.ServeHTTP(w, httptest.NewRequest("GET", "/s/raft-leader-crash.svg", nil))
-		if w.Code != http.StatusServiceUnavailable {
-			t.Errorf("the next picture gets the status %d", w.Code)
+		get := func(client, path string) int {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("GET", path, nil)
+			r.Header.Set("X-Forwarded-For", client)
+			h.ServeHTTP(w, r)
+			return w.Code
+		}
+
+		get("203.0.113.7", "/s/raft-leader-crash.html")
+		if status := get("203.0.113.7", "/s/raft-leader-crash.svg"); status != http.StatusServiceUnavailable {
+			t.Errorf("the next picture gets the status %d", status)
+		}
+		if status := get("198.51.100.1", "/s/raft-leader-crash.svg"); status != http.StatusOK {
+			t.Errorf("another client's picture gets the status %d", status)
 		}
 	})
 }

@@ -73,12 +73,12 @@ func TestPicturesAreLimited(t *testing.T) {
 	})
 }
 
-// The test lowers the limit, because 4 MiB of pictures take too long. It also marks the answers of the cache.
+// The test lowers the limit, because 4 MiB of pictures take too long. It also lets no picture expire, and marks the cache's answers.
 func TestExtendedThePictureCacheIsBounded(t *testing.T) {
 	tier.Extended.Require(t)
 	const bytesMax = 64 << 10
-	edits := fmt.Sprintf(`${1}%d${2}, ["Cached", "yes"]`, bytesMax)
-	l := own(t, editedBuild(t, "pictures.mjs", `(?s)(bytesMax = )[^;]*(.*\[\.\.\.headers)`, edits))
+	edits := fmt.Sprintf(`${1}Infinity, bytesMax = %d${2}, ["Cached", "yes"]`, bytesMax)
+	l := own(t, editedBuild(t, "pictures.mjs", `(?s)(keepMs = )[^;]*(.*\[\.\.\.headers)`, edits))
 	t.Parallel()
 	get := func(millis int) (size int, wasCached bool) {
 		r, body := ask(t, "GET", fmt.Sprintf("%s/s/raft-leader-crash.svg?t=%dms", l.URL, millis), "")
