@@ -120,10 +120,15 @@ func TestExtendedAddresses(t *testing.T) {
 	p.WaitFor(`[data-role="down"]`)
 	p.pause()
 	state := p.cluster()
+
+	// The address changes at once. Until the next frame, the page still shows the previous run, which is running too.
 	shows := func(hash, algorithm string) {
 		t.Helper()
-		p.Wait(`location.hash === ` + quote(hash) + ` && document.querySelector("#app").dataset.phase === "running" && document.querySelector("#algorithm").value === ` + quote(algorithm))
+		p.Wait(`location.hash === ` + quote(hash))
+		p.settle()
+		p.Wait(`document.querySelector("#app").dataset.phase === "running" && document.querySelector("#algorithm").value === ` + quote(algorithm))
 	}
+
 	p.Click(`[data-story="raft-bank-same-faults"]`)
 	shows("#s=raft-bank-same-faults", "raft")
 	if again := p.cluster(); again == state {
@@ -135,12 +140,17 @@ func TestExtendedAddresses(t *testing.T) {
 	shows("#s=raft-bank-same-faults", "raft")
 	for range 2 {
 		p.Back()
-		p.Wait(`location.hash === "" && document.querySelector("#app").dataset.phase === "running" && document.querySelector('[data-role="down"]') !== null`)
+		shows("", "raft")
+		p.WaitFor(`[data-role="down"]`)
 		if again := p.cluster(); again != state {
 			t.Errorf("back at the run: %s; it was left at: %s", again, state)
 		}
+
 		p.Forward()
 		shows("#s=raft-bank-same-faults", "raft")
+		if again := p.cluster(); again == state {
+			t.Errorf("after Forward, the page still shows the run: %s", again)
+		}
 	}
 	// Mail and chat programs escape a link, or add the punctuation that follows it.
 	for _, link := range [][2]string{{"#s%3Dsynod-duelling", "synod"}, {"#s=raft-minority.", "raft"}, {"#s=synod-duelling)", "synod"}} {
@@ -149,6 +159,8 @@ func TestExtendedAddresses(t *testing.T) {
 	}
 	// A place on the page is no run.
 	Eval[bool](p, `(location.hash = "#ring", true)`)
+	p.settle()
+	p.Wait(`document.querySelector("#app").dataset.phase === "running"`)
 	if text := p.Text("#notices"); strings.Contains(text, "opened") {
 		t.Errorf("a place on the page is taken for a link: %s", text)
 	}
