@@ -230,7 +230,7 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	reader.Size(1366, 1000)
 	reader.Click(`a[data-parley-goto]`)
 	reader.Wait(heard("figure-mine", "marker") + `.at(-1).marker === 1`)
-	Eval[bool](reader, `new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+	reader.settle()
 	if top := Eval[float64](reader, `document.getElementById("figure-mine").getBoundingClientRect().top`); top < -1 {
 		t.Errorf("after a click on a caption's link, the figure's top is at %.0f px", top)
 	}

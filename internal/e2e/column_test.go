@@ -39,11 +39,6 @@ const obstructions = `(() => {
 	return found;
 })()`
 
-// settle waits until the page has rendered the last input.
-func (p *Page) settle() {
-	Eval[bool](p, `new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
-}
-
 // checkColumn looks for obstructions at three sizes and with each panel, without and with a notice.
 func (p *Page) checkColumn(state string) {
 	p.t.Helper()

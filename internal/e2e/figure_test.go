@@ -203,7 +203,7 @@ func TestExtendedFigureAttributes(t *testing.T) {
 	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
 	add(`<parley-play id="a" src="/s/raft-leader-crash" load="visible" t="0.3s" until="0.4s" view="logs,feed" mode="play" theme="dark" lang="en" label="Spielen" style="margin-top:4000px"></parley-play>`)
 	frames := `[...document.querySelectorAll("parley-play")].filter(f => f.shadowRoot.querySelector("iframe")).length`
-	Eval[bool](p, `new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(() => resolve(true))))`)
+	p.settle()
 	if Eval[int](p, frames) != 0 {
 		t.Error("a figure has started that nobody sees yet")
 	}

@@ -27,7 +27,7 @@ func TestExtendedDuelInTheFlow(t *testing.T) {
 		p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(selector))
 		p.touch(input.DispatchTouchEventTypeTouchEnd)
 		p.Wait(`document.querySelector(".now").textContent != ` + quote(before) + ` && !!document.querySelector(".play.i-play")`)
-		p.Wait(`new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+		p.settle()
 	}
 	p.Click(`[data-picture="flow"]`)
 	move(`[data-act="manual"]`)

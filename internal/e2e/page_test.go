@@ -281,6 +281,8 @@ func Eval[T any](p *Page, expression string) T {
 
 // Wait waits until a JavaScript expression is true (or anything that counts as true),
 // looking at each animation frame and whenever the page is replaced by another.
+// It looks for the first time at once, when the page may not have rendered the last input; see settle.
+// A promise fails the test, because it would count as true. Eval waits for promises.
 func (p *Page) Wait(expression string) {
 	p.t.Helper()
 	// chromedp.Poll would compile the expression inside the page, which its policy forbids.
@@ -288,6 +290,7 @@ func (p *Page) Wait(expression string) {
 		const look = () => {
 			let v;
 			try { v = (` + expression + `); } catch (error) { reject(error); return; }
+			if (v instanceof Promise) { reject(new TypeError("the condition is a promise: use Eval")); return; }
 			if (v) resolve(true); else requestAnimationFrame(look);
 		};
 		look();
@@ -307,6 +310,12 @@ func (p *Page) Wait(expression string) {
 		}
 		// The document went away under the question: ask the next one.
 	}
+}
+
+// settle waits until the page has rendered the last input.
+func (p *Page) settle() {
+	p.t.Helper()
+	Eval[bool](p, `new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
 }
 
 // ByTest returns the CSS selector of the element with that data-testid.

@@ -62,7 +62,7 @@ func TestExtendedTouch(t *testing.T) {
 	p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(disc))
 	p.WaitFor(`#pop[data-kind="node"]`) // while the finger rests
 	p.touch(input.DispatchTouchEventTypeTouchEnd)
-	p.Wait(`new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+	p.settle()
 	p.Wait(`window.mayClick !== undefined`)
 	if Eval[bool](p, `window.mayClick`) {
 		t.Error("lifting the finger can click the button of the menu that is below it")
@@ -79,7 +79,7 @@ func TestExtendedTouch(t *testing.T) {
 	p.touch(input.DispatchTouchEventTypeTouchStart, at)
 	p.touch(input.DispatchTouchEventTypeTouchMove, [2]float64{at[0] - 40, at[1]})
 	p.touch(input.DispatchTouchEventTypeTouchEnd)
-	p.Wait(`new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+	p.settle()
 	if Eval[bool](p, `document.querySelector("#pop") !== null`) {
 		t.Error("a finger that moved chose something")
 	}
