@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/chromedp/cdproto/input"
@@ -88,13 +87,21 @@ func TestExtendedLessonInputs(t *testing.T) {
 	p.Go("/learn/all-candidates")
 	p.begin()
 	p.still("Everyone wants to lead")
-	for _, move := range []string{"node-2 isolate", "node-3 isolate", "node-4 isolate", "node-1 crash"} {
-		node, act, _ := strings.Cut(move, " ")
-		p.WaitFor(ByTest(node)) // the page is ready before it has painted
-		p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(ByTest(node)+" circle"))
+	for _, move := range []struct{ node, act, role string }{
+		{"node-2", "isolate", "candidate"},
+		{"node-3", "isolate", "candidate"},
+		{"node-4", "isolate", "candidate"},
+		{"node-1", "crash", "down"},
+	} {
+		node := ByTest(move.node)
+		p.WaitFor(node) // the page is ready before it has painted
+		p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(node+" circle"))
 		p.touch(input.DispatchTouchEventTypeTouchEnd)
-		p.Click(`#pop [data-act="` + act + `"]`)
+		p.Click(`#pop [data-act="` + move.act + `"]`)
 		p.Wait(`document.querySelector("#pop") === null`)
+
+		// The menu closes before the worker has answered, but Isolate extends the partition that is shown.
+		p.WaitFor(node + `[data-role="` + move.role + `"]`)
 	}
 	p.Click(`[data-act="restart-all"]`)
 	p.WaitText(".done", "Solved with 5 actions")
