@@ -88,21 +88,21 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 	const (
 		startOver = "New decision"
 		red       = "at 0s request c1 via n1: propose 1 red"
-		blue      = "at 5ms request c2 via n2: propose 1 blue"
+		blue      = "at 15ms request c2 via n2: propose 1 blue"
 	)
 	for name, nodes := range map[string][]consensus.NodeID{"one tab": nil, "three tabs": {1, 2}} {
 		t.Run(name, func(t *testing.T) {
 			d := newDecision(t, nodes...)
 			first := d.Tabs[0]
-			for range 2 {
+			for _, winners := range [][3]string{{"red", "red", "red"}, {"blue", "red", "blue"}} { // each duel changes the seed
 				first.Acted(first.Requests.StartDuel) // starts over by itself
-				d.awaitChoice("blue")
+				d.awaitChoice(winners[0])
 				d.expectActions(red, blue)
 
 				d.press(1, startOver)
 				d.Wait(consensus.Second)
 				first.Acted(first.Requests.StartDuel)
-				d.awaitChoice("blue")
+				d.awaitChoice(winners[1])
 				d.expectActions(red, blue)
 
 				d.press(2, startOver)
@@ -111,7 +111,7 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 				d.Wait(consensus.Second)
 				d.press(2, "Propose blue")
 				first.Acted(first.Toggle)
-				d.awaitChoice("blue")
+				d.awaitChoice(winners[2])
 				d.expectActions(red, "at 0s request c2 via n2: propose 1 blue")
 
 				d.press(2, startOver)

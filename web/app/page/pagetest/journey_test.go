@@ -165,7 +165,7 @@ func TestJourneyThroughASingleDecision(t *testing.T) {
 		for range 2 {
 			j.startNewDecision()
 			j.press("duel")
-			j.browser.Wait(200 * ms)
+			j.browser.Wait(300 * ms) // until Bob has asked; an earlier action would replace his request
 			Expect(t, "a node proposes at once", j.Side().State().NodesWhere(func(n *trace.Node) bool { return n.Role != 0 }).Len() > 0, true)
 			j.Acted(func() { j.Actions.CrashOrRestart(3) })
 			j.await("the answers", func(s *player.Side) bool {
