@@ -7,6 +7,7 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/fetch"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
@@ -198,6 +199,106 @@ func TestExtendedStorageForbidden(t *testing.T) {
 
 	p.Go("/embed?s=raft-leader-crash")
 	p.Wait(running)
+}
+
+// fillStorage leaves no byte of localStorage free. The settings that it stores first are shorter than any new ones.
+const fillStorage = `(() => {
+	localStorage["parley.language"] = localStorage["parley.theme"] = localStorage["parley.keys"] = "";
+	for (let size = 1 << 20, key = 0; size >= 1; ) {
+		try { localStorage[key++] = "x".repeat(size) } catch { size >>= 1 }
+	}
+	try { for (;;) localStorage[0] += "x" } catch { return true }
+})()`
+
+func TestExtendedStorageFull(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	server := Serve(t)
+	p := New(t, server)
+	p.Go("/learn")
+	Eval[bool](p, fillStorage)
+	const ready = `document.documentElement?.dataset.ready === "yes"`
+
+	// The creator of a room owns it.
+	p.Go("/")
+	p.elect()
+	p.createRoom(server)
+	p.startRoom()
+
+	// The theme lasts from page to page, in the pictures too.
+	const ink = `document.querySelector('[data-testid="node-1"] circle + circle')?.getAttribute("fill")`
+	p.Go("/#s=raft-leader-crash&t=0s")
+	p.Wait(ready + ` && ` + ink)
+	light := Eval[string](p, ink)
+	p.Click("#theme")
+	p.Wait(ink + ` !== ` + quote(light))
+	dark := Eval[string](p, ink)
+	p.Click(`.site [data-language="zh"]`)
+	p.Wait(`document.documentElement?.lang === "zh" && ` + ready)
+	p.Wait(`document.documentElement.dataset.theme === "dark" && ` + ink + ` === ` + quote(dark))
+
+	// Once there is room again, a new choice replaces the one that was refused.
+	Eval[bool](p, `(localStorage.removeItem(0), true)`)
+	p.Click(`.site [data-language="en"]`)
+	p.Wait(`document.documentElement?.lang === "en" && ` + ready)
+}
+
+// Safari and Firefox throw if a page changes its address too often.
+func TestExtendedAddressRefused(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := Open(t, "/")
+	p.elect()
+	p.pause()
+	Eval[bool](p, `(history.pushState = history.replaceState = () => { throw new DOMException("Too many calls.", "SecurityError") }, true)`)
+
+	p.Click("#invite")
+	p.WaitText("#card-progress", "Step 1 ")
+	p.Click("#card-on:enabled")
+	p.WaitText("#card-progress", "Step 2 ")
+	if at := p.address(); at != "/" {
+		t.Fatalf("the address has changed to %s", at)
+	}
+
+	// The address catches up.
+	Eval[bool](p, `delete history.pushState && delete history.replaceState`)
+	p.Click("#card-back:enabled")
+	p.WaitText("#card-progress", "Step 1 ")
+	p.Wait(`location.pathname.startsWith("/learn/")`)
+}
+
+// A browser throws if it is asked to capture a pointer that is gone, or to navigate a tab that shows another site.
+func TestExtendedOtherCallsRefused(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.fingers()
+	p.Go("/")
+	p.elect()
+	p.pause()
+	Eval[bool](p, `(() => {
+		window.refusals = new Set();
+		const refuse = (name) => () => { refusals.add(name); throw new DOMException("Refused.", name) };
+		Element.prototype.setPointerCapture = refuse("NotFoundError");
+		Element.prototype.hasPointerCapture = () => false;
+		parley.outside.reserve = () => refuse("SecurityError");
+		return true;
+	})()`)
+
+	at := p.middle("#scrubber")
+	p.touch(input.DispatchTouchEventTypeTouchStart, at)
+	for _, dx := range []float64{40, 60, 80} {
+		p.touch(input.DispatchTouchEventTypeTouchMove, [2]float64{at[0] - dx, at[1]})
+		p.settle()
+	}
+	p.touch(input.DispatchTouchEventTypeTouchEnd)
+	p.Wait(`refusals.has("NotFoundError")`)
+
+	p.Click("#room")
+	p.Click(`#rooming [data-act="node-tab"]`)
+	p.Wait(`refusals.has("SecurityError")`)
+	p.Click(`[data-act="crash-leader"]:enabled`)
+	p.WaitFor(`[data-testid^="node-"][data-role="down"]`)
 }
 
 func TestExtendedLessonOffline(t *testing.T) {

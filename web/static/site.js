@@ -16,12 +16,16 @@ function toggleTheme() {
     document.dispatchEvent(new CustomEvent("parley-theme", {detail: theme})); // the playground repaints its canvases
 }
 
-// connectMenu closes the menu of a phone on Escape, and when the visitor taps or moves the focus elsewhere. The toggle
-// is a <details>, which opens without scripts. A popover would do all of this, but needs Chrome 114 or Safari 17.
+// connectMenu closes the menu of a phone on Escape, and when the visitor taps, moves the focus or goes elsewhere. The
+// toggle is a <details>, which opens without scripts. A popover would do most of this, but needs Chrome 114 or Safari 17.
 function connectMenu(toggle) {
+    const close = () => (toggle.open = false);
+    addEventListener("pagehide", close); // Back restores a page as it was left
+    addEventListener("popstate", close);
+
     const closeIfOutside = ({target}) => {
         if (!target.closest?.("#site-menu-toggle, #site-menu")) {
-            toggle.open = false;
+            close();
         }
     };
     addEventListener("pointerdown", closeIfOutside, true);
@@ -30,7 +34,7 @@ function connectMenu(toggle) {
     const closeOnEscape = (event) => {
         if (event.key === "Escape" && toggle.open) {
             event.stopPropagation(); // the playground has its own use for the key
-            toggle.open = false;
+            close();
             toggle.querySelector("summary").focus();
         }
     };

@@ -130,17 +130,23 @@ func (b *browser) onAddressChange() {
 
 // adoptHistoryEntry tells the page which entry of the history is the current one. An entry's state is its number.
 func (b *browser) adoptHistoryEntry() {
-	history, number := js.Global().Get("history"), 0
-	if state := history.Get("state"); state.Type() == js.TypeNumber {
+	number := 0
+	if state := js.Global().Get("history").Get("state"); state.Type() == js.TypeNumber {
 		number = state.Int()
 	}
-	history.Call("replaceState", b.page.SwitchHistoryEntry(number), "")
+	changeHistory("replaceState", b.page.SwitchHistoryEntry(number), "")
 }
 
 // replaceAddress changes the URL of the current entry of the history, which keeps its number.
 func replaceAddress(url string) {
-	history := js.Global().Get("history")
-	history.Call("replaceState", history.Get("state"), "", url)
+	state := js.Global().Get("history").Get("state")
+	changeHistory("replaceState", state, "", url)
+}
+
+// changeHistory calls pushState or replaceState. Safari and Firefox throw if a page does that too often in a short time.
+// The address then lags until its next change.
+func changeHistory(method string, args ...any) {
+	callback.Try(func() { js.Global().Get("history").Call(method, args...) })
 }
 
 // updateHistoryEntry removes the address of a run from the address bar when the page shows another run.

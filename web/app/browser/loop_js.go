@@ -112,6 +112,7 @@ func (b *browser) start(boot js.Value) {
 	workers, ports := b.newWorkers(boot.Get("engines").Length())
 	b.page = page.New(ports, storage{})
 	b.page.Fold = workspace.ParseFolds(boot.Get("fold").String())
+	b.page.SetTheme(b.html.Get("dataset").Get("theme").String()) // site.js keeps the choice, even if it cannot be stored
 	b.openContent()
 	b.screen = new(components.Screen)
 	b.watchPreferences()

@@ -39,7 +39,7 @@ func (o *outside) ShowAddress(address string, replace bool) {
 	if replace {
 		replaceAddress("./" + address)
 	} else {
-		js.Global().Get("history").Call("pushState", nil, "", "./"+address)
+		changeHistory("pushState", nil, "", "./"+address)
 		o.browser.adoptHistoryEntry()
 	}
 	o.browser.shownAddress = o.browser.currentAddress()
@@ -96,15 +96,21 @@ func (o *outside) FetchLesson(name string, done func(files, why string)) {
 func (o *outside) OpenTab(address string) bool           { return o.Call("open", address).Bool() }
 func (o *outside) SetKeepAwake(on bool)                  { o.Call("awake", on) }
 func (o *outside) ToggleFullScreen()                     { o.Call("enlarge") }
-func (o *outside) Reload()                               { js.Global().Get("location").Call("reload") }
 func (o *outside) SaveFile(name, mediaType, text string) { o.Call("save", name, mediaType, text) }
+
+// Reload does nothing if the browser refuses. Firefox counts a reload against the limit that changeHistory describes.
+func (o *outside) Reload() {
+	callback.Try(func() { js.Global().Get("location").Call("reload") })
+}
 
 func (o *outside) ReserveTab(title string) func(address string) {
 	navigate := o.Call("reserve", title)
 	if navigate.IsNull() {
 		return nil
 	}
-	return func(address string) { navigate.Invoke(address) }
+	return func(address string) {
+		callback.Try(func() { navigate.Invoke(address) }) // the visitor may have taken the tab to another site
+	}
 }
 
 func (o *outside) ExplainInReservedTab(text string) { o.Call("explainInReserved", text) }

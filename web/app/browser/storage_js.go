@@ -7,9 +7,9 @@ import (
 	"parley/web/internal/callback"
 )
 
-// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. If the browser forbids
-// those, the map holds the values until the page is closed, because Back and Forward need them. A page that is embedded
-// in an article keeps nothing.
+// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. The map holds the values
+// that the browser has refused, because its storage is forbidden or full, until the page is closed. Back, Forward and the
+// owner of a room need them. A page that is embedded in an article keeps nothing.
 type storage map[string]string
 
 // area returns the browser's storage for a key, and whether the page may use it.
@@ -19,9 +19,8 @@ func (storage) area(key string) (area js.Value, ok bool) {
 		name = "sessionStorage"
 	}
 
-	// The getter may throw. With Value.Get, that would end the program: only calls turn exceptions into panics.
-	defer func() { _ = recover() }()
-	area = js.Global().Get("Reflect").Call("get", js.Global(), name)
+	// The getter may throw, which Try cannot catch in Value.Get.
+	callback.Try(func() { area = js.Global().Get("Reflect").Call("get", js.Global(), name) })
 	return area, area.Truthy()
 }
 
@@ -29,30 +28,32 @@ func (s storage) Store(key, value string) {
 	if isEmbedded() {
 		return
 	}
-	area, ok := s.area(key)
-	if !ok {
-		s[key] = value
-		return
-	}
 
-	defer func() { _ = recover() }() // the storage may be full
-	area.Call("setItem", "parley."+key, value)
+	area, ok := s.area(key)
+	isStored := ok && callback.Try(func() { area.Call("setItem", "parley."+key, value) })
+	if isStored {
+		delete(s, key)
+	} else {
+		s[key] = value
+	}
 }
 
-func (s storage) Load(key string) (value string) {
+func (s storage) Load(key string) string {
 	if isEmbedded() {
 		return ""
 	}
-	area, ok := s.area(key)
-	if !ok {
-		return s[key]
+	if refused, ok := s[key]; ok { // a full storage may still have an older value
+		return refused
 	}
 
-	defer func() { _ = recover() }() // the storage may be corrupt
-	if v := area.Call("getItem", "parley."+key); v.Type() == js.TypeString {
-		value = v.String()
+	var item js.Value
+	if area, ok := s.area(key); ok {
+		callback.Try(func() { item = area.Call("getItem", "parley."+key) }) // the storage may be corrupt
 	}
-	return value
+	if item.Type() != js.TypeString {
+		return ""
+	}
+	return item.String()
 }
 
 // listenPageHide stores the state of the page when it is closed or hidden, and tells its room when it is closed.

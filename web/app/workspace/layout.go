@@ -87,11 +87,10 @@ type Layout struct {
 	storage                player.Storage
 }
 
-// restore reads the tab and the theme of an earlier visit from the storage.
+// restore reads the tab of an earlier visit from the storage.
 func (l *Layout) restore(storage player.Storage) {
 	l.storage = storage
 	l.Tab = Tab(storage.Load(storageKeyTab))
-	l.SetTheme(storage.Load(storageKeyTheme))
 }
 
 // ShowTab shows a panel, and pulls the sheet up.

@@ -25,7 +25,6 @@ func TestTheThemeFollowsTheSystemUnlessAnotherIsChosen(t *testing.T) {
 	pagetest.Expect(t, "dark after light was chosen", p.Dark, false)
 	p.SetTheme("")
 	pagetest.Expect(t, "dark after the choice was undone", p.Dark, true)
-	pagetest.Expect(t, "dark with a stored choice", pagetest.NewVisitor(t, pagetest.Storage{"theme": "dark"}).Dark, true)
 }
 
 func TestFoldsAndTheTabAreKept(t *testing.T) {

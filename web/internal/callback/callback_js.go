@@ -7,6 +7,8 @@
 //
 // All functions that the page gives to the browser come from this package; a test in internal/archtest
 // checks that no other package of the page calls [js.FuncOf].
+//
+// In the other direction, an exception ends the program. [Try] is for the calls that a browser may refuse.
 package callback
 
 import "syscall/js"
@@ -39,6 +41,19 @@ func Do(f func()) {
 		next()
 	}
 	isCallbackRunning = false
+}
+
+// Try calls f, and reports whether it has finished without an exception from JavaScript. Other panics pass through.
+// Only calls turn exceptions into panics: one from a getter or a setter still ends the program.
+func Try(f func()) (ok bool) {
+	defer func() {
+		failure := recover()
+		if _, isException := failure.(js.Error); failure != nil && !isException {
+			panic(failure)
+		}
+	}()
+	f()
+	return true
 }
 
 // Yield lets the browser react to the visitor before the running callback continues. Calls from the

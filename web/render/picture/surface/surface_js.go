@@ -169,7 +169,7 @@ func (s *Surface) handlePointerDown(e js.Value) {
 func (s *Surface) handlePointerMove(e js.Value) {
 	isDragging := s.pressedCount > 0 && s.tapCanceled
 	if isDragging && !s.Root.Call("hasPointerCapture", e.Get("pointerId")).Bool() {
-		s.Root.Call("setPointerCapture", e.Get("pointerId"))
+		callback.Try(func() { s.Root.Call("setPointerCapture", e.Get("pointerId")) }) // the pointer may be gone already
 	}
 	s.Move(pointerID(e), s.EventPoint(e), isTouch(e))
 	if s.pressedCount == 0 && !isTouch(e) && (s.clickedTooltip == "" || s.Tooltip(s.EventPoint(e)) != s.clickedTooltip) {
