@@ -125,12 +125,21 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 	return status
 }
 
-// readLessons reads a folder. It is an error if the folder has neither lessons nor pages for /why.
+// readLessons reads a folder. It is an error if the folder has neither lessons nor pages for /why. Errors name the folder.
 func readLessons(dir string) (*sitegen.Content, error) {
+	root := dir
 	if absolute, err := filepath.Abs(dir); err == nil { // so that "." has a name
-		dir = absolute
+		root = absolute
 	}
-	return sitegen.Read(os.DirFS(dir), filepath.Base(dir))
+
+	folder, err := sitegen.Read(os.DirFS(root), filepath.Base(root))
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok && pathErr.Path == "." { // the folder itself
+		err = pathErr.Err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", dir, err)
+	}
+	return folder, nil
 }
 
 // checkLessons prints the mistakes of a folder, and returns the exit status. If transcript is not nil, it gets the texts

@@ -98,3 +98,17 @@ func TestEditingABuiltInLesson(t *testing.T) {
 		t.Errorf("it printed %q, and lists\n%s", &told, w.Body)
 	}
 }
+
+func TestAWrongContentFolderIsNamed(t *testing.T) {
+	needSite(t)
+	t.Chdir(t.TempDir())
+	writeFiles(t, ".", map[string]string{"empty/notes.md": ""})
+	for dir, want := range map[string]string{"nosuch": "read nosuch: no such file", "empty": "read empty: no lesson.txt"} {
+		for _, args := range [][]string{{"serve", "-addr", "127.0.0.1:0"}, {"site", "public"}} {
+			r := parley("", append(args, "-content", dir)...)
+			if r.status == statusOK || !strings.Contains(r.stderr, want) || strings.Count(r.stderr, "read ") != 1 {
+				t.Errorf("%s with -content %s: %+v", args[0], dir, r)
+			}
+		}
+	}
+}

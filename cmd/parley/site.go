@@ -94,7 +94,7 @@ func (o *siteOptions) run(ctx context.Context, c *invocation) error {
 func (o *siteOptions) withContent(ctx context.Context, pages *site.Site, c *invocation) (*site.Site, error) {
 	own, err := readLessons(o.contentDir)
 	if err != nil {
-		return nil, wrongInput(fmt.Errorf("read %s: %w", o.contentDir, err))
+		return nil, wrongInput(err)
 	}
 	all, err := sitegen.Published(content.Files)
 	if err != nil {
