@@ -1,6 +1,8 @@
 package e2e
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -8,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/stray"
 	"parley/internal/tier"
 )
 
@@ -71,6 +74,53 @@ func TestExtendedFiguresFromDisk(t *testing.T) {
 	p.Wait(`document.querySelector("#crash").shadowRoot`)
 	p.Click("#go")
 	p.Wait(articleHeardCrash)
+}
+
+// An exported figure whose program is damaged or missing says so, on a host and on a disk, and restarts once it is there.
+func TestExtendedFigureWithoutItsProgram(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	dir := exportFigures(t)
+	programs, err := stray.Glob(filepath.Join(dir, "figures", "parley.*.js"))
+	if err != nil || len(programs) != 1 {
+		t.Fatalf("the programs are %q (error: %v)", programs, err)
+	}
+	whole, err := os.ReadFile(programs[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	write := func(content []byte) error { return os.WriteFile(programs[0], content, 0o644) }
+
+	host := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store")
+		http.FileServer(http.Dir(dir)).ServeHTTP(w, r)
+	}))
+	defer host.Close()
+
+	for _, site := range []string{host.URL, "file://" + dir} {
+		for _, damage := range []func() error{
+			func() error { return os.Remove(programs[0]) },
+			func() error { return write(whole[:len(whole)/2]) },
+		} {
+			if err := damage(); err != nil {
+				t.Fatal(err)
+			}
+			p := New(t, &Server{URL: site})
+			for _, text := range []string{"parley: load", "/parley.", "/assets/en.", "connect-src"} { // it has the texts too
+				p.Expect(text)
+			}
+			p.Go("/figures/raft-leader-crash.html?t=m3")
+			p.WaitText("#boot-text", "Parley failed to load")
+			p.Wait(`document.querySelector("#alone").hidden`)
+
+			if err := write(whole); err != nil {
+				t.Fatal(err)
+			}
+			p.Click("#boot-again")
+			p.Wait(figureShowsCrash)
+			p.Leave()
+		}
+	}
 }
 
 // TestExtendedLessonFromDisk steps through an exported lesson in both languages, with and without a site to link to.

@@ -42,9 +42,11 @@ function paint(theme) {
 }
 paint(options.theme);
 
-// An iframe that is sandboxed without an origin cannot start a worker, unless the figure has all its
-// files in itself (server/picture/offline).
-const alone = self.origin === "null" && !self.parleyFiles;
+// Exported figures may share a script with their files (server/picture/offline). If it is missing or damaged, it has not run.
+const lacksFiles = !self.parleyFiles && Boolean(document.querySelector('script[src^="parley."]'));
+
+// An iframe that is sandboxed without an origin cannot start a worker, unless the figure is an exported one.
+const alone = self.origin === "null" && !self.parleyFiles && !lacksFiles;
 const framed = parent !== self;
 let around = ""; // the origin of the surrounding page, after its first message
 let listener = null;
@@ -176,6 +178,7 @@ const meta = document.querySelector("meta[name=parley-recording]");
 window.parleyFrame = {
     options,
     alone,
+    lacksFiles,
     code: meta ? meta.content : code,
     saved: /^parley:(.*)/s.exec(window.name)?.[1] ?? "",
     tell,

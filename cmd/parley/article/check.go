@@ -20,6 +20,7 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/server/links"
+	"parley/server/picture/offline"
 	"parley/server/picture/poster"
 	"parley/web/render/model/playback"
 )
@@ -33,7 +34,8 @@ type Checker struct {
 	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
 	OnFigure    func(page, id string, run *Run) error // called for each figure of a page; may be nil
 
-	runCache map[string]*Run // by the code of the recording, or the name of the scenario
+	runCache     map[string]*Run  // by the code of the recording, or the name of the scenario
+	programCache map[string]error // the results of checkProgram, by the program's file name or address
 }
 
 // Run is a run that a page shows.
@@ -88,6 +90,8 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 		addDiagnostic(1, fmt.Errorf("the page references %d runs; at most %d are checked", n, mentionsMax))
 		return mistakes
 	}
+
+	addDiagnostic(p.programLine, c.checkProgram(ctx, p))
 
 	figures := map[string]*Run{}            // by ID; nil for a figure whose run cannot be checked
 	hasWarned := map[*scenario.Error]bool{} // a page may mention a run many times
@@ -229,6 +233,9 @@ func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string
 	if err != nil {
 		return nil, fmt.Errorf("read the figure: %w", err)
 	}
+	if err := c.checkProgram(ctx, exported); err != nil {
+		return nil, err
+	}
 	if exported.isExportedLesson { // it carries its own files, which were checked before the export
 		return nil, nil
 	}
@@ -239,6 +246,31 @@ func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string
 		}
 	}
 	return nil, fmt.Errorf("%s %w", urlPath, errNotFigure)
+}
+
+// checkProgram returns an error if p is an exported page whose shared program is missing or damaged.
+func (c *Checker) checkProgram(ctx context.Context, p *Page) error {
+	if p.program == "" {
+		return nil
+	}
+	name := resolveReference(p.Name, p.program)
+	if err, isKnown := c.programCache[name]; isKnown {
+		return err
+	}
+
+	const advice = "publish the whole folder that parley export wrote, or export the figure again"
+	script, _, err := read(ctx, name)
+	if err != nil {
+		err = fmt.Errorf("read the figure's program: %w; %s", err, advice)
+	} else if !offline.IsComplete(script) {
+		err = fmt.Errorf("the figure's program %s is incomplete (%d bytes); %s", name, len(script), advice)
+	}
+
+	if c.programCache == nil {
+		c.programCache = map[string]error{}
+	}
+	c.programCache[name] = err
+	return err
 }
 
 // checkLink replays a link unless that was done before, and checks that the moments in look exist in the run.

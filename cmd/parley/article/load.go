@@ -24,26 +24,33 @@ func isWebAddress(name string) bool {
 
 // Load reads and parses the page in a file or at a web address. After a redirect, the page is named by its final address.
 func Load(ctx context.Context, name string) (*Page, error) {
+	content, finalName, err := read(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return Parse(finalName, content), nil
+}
+
+// read returns the content of a file or a web address, of at most pageBytesMax bytes, and its name after any redirects.
+func read(ctx context.Context, name string) (content []byte, finalName string, err error) {
 	if isWebAddress(name) {
 		got, err := fetch(ctx, name, pageBytesMax)
 		if err != nil {
-			return nil, err
+			return nil, "", err
 		}
 		if got.status != http.StatusOK {
-			return nil, fmt.Errorf("%s returned %d (%s)", name, got.status, http.StatusText(got.status))
+			return nil, "", fmt.Errorf("%s returned %d (%s)", name, got.status, http.StatusText(got.status))
 		}
-		return Parse(got.finalURL.String(), got.body), nil
+		return got.body, got.finalURL.String(), nil
 	}
+
 	f, err := os.Open(name)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	defer func() { _ = f.Close() }()
-	content, err := readAtMost(f, name, pageBytesMax)
-	if err != nil {
-		return nil, err
-	}
-	return Parse(name, content), nil
+	content, err = readAtMost(f, name, pageBytesMax)
+	return content, name, err
 }
 
 // resolveReference returns the file name or web address that a relative reference in a page leads to.

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/net/html"
+
+	"parley/server/picture/offline"
 )
 
 // Page holds the references to runs that were found in an author's page.
@@ -22,6 +24,9 @@ type Page struct {
 	scriptHosts    []string // all hosts from which it loads embed.js, each once; "" for a relative address
 
 	isExportedLesson bool // `parley export` has made the page from a lesson
+
+	program     string // the src of the script that an exported page shares with others; "" if it has none
+	programLine int
 }
 
 // Mention is a place in a page that shows a run or leads to one.
@@ -106,6 +111,9 @@ func (p *Page) addElement(line int, tag html.Token) {
 	case "iframe", "img": // src is the address
 	case "script":
 		p.detectParleySite(m.RawAddress)
+		if offline.IsSharedScript(m.RawAddress) {
+			p.program, p.programLine = m.RawAddress, line
+		}
 		return
 	case "meta":
 		if look, _ := url.ParseQuery(attributes["content"]); attributes["name"] == "parley-look" && look.Has("lesson") {

@@ -107,6 +107,16 @@ func (f *Figure) WithSharedScript() (page []byte, name string, shared []byte, er
 	return []byte(head + `<script src="` + name + `"></script>` + "\n" + rest), name, shared, err
 }
 
+// sharedScriptName matches the names that WithSharedScript returns.
+var sharedScriptName = regexp.MustCompile(`^parley\.[0-9a-f]{12}\.js$`)
+
+// IsSharedScript reports whether the src of a script element names the script of [Figure.WithSharedScript].
+func IsSharedScript(src string) bool { return sharedScriptName.MatchString(src) }
+
+// IsComplete reports whether a file is such a script, and has not been cut short before its last statement. The hash in
+// its name cannot tell, because a site generator may minify the script, and Git may change its line endings.
+func IsComplete(script []byte) bool { return bytes.Contains(script, []byte("self.Worker")) }
+
 // Programs returns one script that embeds all files that the page would load from the site, such as its WebAssembly
 // programs. The script takes several megabytes, and is the same for all figures.
 func Programs(readSiteFile ReadFileFunc) ([]byte, error) {
