@@ -297,8 +297,8 @@ func TestExtendedOtherCallsRefused(t *testing.T) {
 	p.Click("#room")
 	p.Click(`#rooming [data-act="node-tab"]`)
 	p.Wait(`refusals.has("SecurityError")`)
-	p.Click(`[data-act="crash-leader"]:enabled`)
-	p.WaitFor(`[data-testid^="node-"][data-role="down"]`)
+	p.Click(ByTest("node-2") + " circle")
+	p.WaitText(`#pop[data-kind="node"]`, "N2")
 }
 
 func TestExtendedLessonOffline(t *testing.T) {

@@ -149,7 +149,8 @@ func launch(t testing.TB, output *logBuffer, more ...chromedp.ExecAllocatorOptio
 		chromedp.Flag("disable-features", "Translate,WebUIOmniboxPopup,WebUIOmniboxAimPopup"),
 		// Nothing but the loopback is reachable: a page that asks for more fails.
 		chromedp.Flag("host-resolver-rules", "MAP "+insecureHost+" 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
-		chromedp.Flag("no-proxy-server", true), // the user's proxy would get the requests for insecureHost
+		// The user's proxy would get the requests for insecureHost. The headless shell ignores no-proxy-server.
+		chromedp.Flag("proxy-server", "direct://"),
 	)
 	for name, value := range neutralChromiumFlags {
 		options = append(options, chromedp.Flag(name, value))
