@@ -10,10 +10,10 @@ import (
 // sizeBudgets are the largest allowed sizes of assets in bytes, compressed with brotli. Visitors wait for these
 // downloads: look for unnecessary imports before you raise one. New features must fit into the budget of app.wasm,
 // the first download; what few visitors need belongs in tools.wasm.
-// Each leaves about 2% to spare, for a longer module path or a patch release of Go.
+// Each leaves about 2% to spare after .ci/rename-module, for a longer module path or a patch release of Go.
 var sizeBudgets = map[string]int{
-	"app.wasm":   2_645_000,
-	"tools.wasm": 2_452_000, // only for testing, exports, grading, experiments and rooms without a relay
+	"app.wasm":   2_685_000,
+	"tools.wasm": 2_472_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
 // fileBytesMax is Cloudflare's limit for one uncompressed file, on Workers and on Pages.
