@@ -253,17 +253,17 @@ func TestExtendedAddressRefused(t *testing.T) {
 	Eval[bool](p, `(history.pushState = history.replaceState = () => { throw new DOMException("Too many calls.", "SecurityError") }, true)`)
 
 	p.Click("#invite")
-	p.WaitText("#card-progress", "Step 1 ")
-	p.Click("#card-on:enabled")
-	p.WaitText("#card-progress", "Step 2 ")
+	p.still("Step 1 ")
+	p.Click("#card-on")
+	p.still("Step 2 ")
 	if at := p.address(); at != "/" {
 		t.Fatalf("the address has changed to %s", at)
 	}
 
 	// The address catches up.
 	Eval[bool](p, `delete history.pushState && delete history.replaceState`)
-	p.Click("#card-back:enabled")
-	p.WaitText("#card-progress", "Step 1 ")
+	p.Click("#card-back")
+	p.still("Step 1 ")
 	p.Wait(`location.pathname.startsWith("/learn/")`)
 }
 
