@@ -275,6 +275,11 @@ func TestRealTabs(t *testing.T) {
 			a.until(RealTime(rapid.SampledFrom([]int{0, 1, 30, 700, 3000}).Draw(t, "for")) * Millisecond)
 		}
 		a.until(40 * Second) // all are back by then
+
+		// A restored room counts its steps from zero, and in manual delivery it would take none.
+		ada.tab.SendCommand(4, frame.ActLine{Text: "automatic"})
+		a.until(10 * Second)
+
 		ada.tab.SendCommand(5, frame.Conduct{Verb: frame.Pause})
 		a.until(5 * Second)
 		a.same()
