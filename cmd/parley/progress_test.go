@@ -3,8 +3,8 @@
 package main
 
 import (
-	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -14,6 +14,38 @@ import (
 
 	"github.com/creack/pty"
 )
+
+// runUntil runs a command line, and interrupts it once the screen matches want. It returns all that the command has
+// shown, and fails the test if that does not match.
+func (term testTerminal) runUntil(t *testing.T, line, stdin string, want *regexp.Regexp) string {
+	t.Helper()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+
+	// Closing the terminal cannot mark the end, because Linux may report the close before the last writes.
+	const end = "(end of the command)"
+	go func() {
+		runCommandLine(ctx, strings.Fields(line), strings.NewReader(stdin), term.file, term.file)
+		fmt.Fprint(term.file, end+"\r")
+	}()
+
+	var shown string
+	for isOver := false; !isOver; {
+		part, err := term.screen.ReadString('\r') // A bar has no newline.
+		if err != nil {
+			t.Fatalf("parley %s: %v after %q", line, err, shown+part)
+		}
+		shown, isOver = strings.CutSuffix(shown+part, end+"\r")
+		if want.MatchString(shown) {
+			interrupt()
+		}
+	}
+
+	if !want.MatchString(shown) {
+		t.Errorf("parley %s: no %q in %q", line, want, shown)
+	}
+	return shown
+}
 
 // A terminal shows a bar, which is erased before each line of the result. A file gets no bar.
 func TestProgressBar(t *testing.T) {
@@ -25,24 +57,8 @@ func TestProgressBar(t *testing.T) {
 		"judge -engine raft":     `\d+ of \d+ runs`,
 	} {
 		t.Run(line, func(t *testing.T) {
-			screen, terminal, err := pty.Open()
-			if err != nil {
-				t.Skip(err)
-			}
-			defer screen.Close()
-			ctx, interrupt := context.WithCancel(t.Context())
-			defer interrupt()
-			go func() {
-				runCommandLine(ctx, strings.Fields(line), strings.NewReader(experiment), terminal, terminal)
-				terminal.Close()
-			}()
-			var shown strings.Builder
-			if !regexp.MustCompile(want).MatchReader(bufio.NewReader(io.TeeReader(screen, &shown))) {
-				t.Errorf("no %s in %q", want, &shown)
-			}
-			interrupt()
-			_, _ = io.Copy(&shown, screen) // A closed terminal gives an error instead of EOF.
-			for row := range strings.SplitSeq(shown.String(), "\r\n") {
+			shown := openTerminal(t).runUntil(t, line, experiment, regexp.MustCompile(want))
+			for row := range strings.SplitSeq(shown, "\r\n") {
 				var visible []rune
 				parts := strings.Split(row, "\r")
 				for _, part := range parts {
@@ -73,20 +89,10 @@ func TestRunOnATerminal(t *testing.T) {
 		"run -for 1ms":             "\n    0.000 s  5 nodes start. There is no\r\n             leader yet.\r\n",
 		"run -for 1s -format text": "\ndigest ",
 	} {
-		screen, terminal, err := pty.Open()
-		if err != nil {
-			t.Skip(err)
-		}
-		if err := pty.Setsize(terminal, &pty.Winsize{Rows: 24, Cols: 39}); err != nil {
+		term := openTerminal(t)
+		if err := pty.Setsize(term.file, &pty.Winsize{Rows: 24, Cols: 39}); err != nil {
 			t.Fatal(err)
 		}
-		go func() {
-			runCommandLine(t.Context(), strings.Fields(line), nil, terminal, terminal)
-			terminal.Close()
-		}()
-		if shown, _ := io.ReadAll(screen); !strings.Contains(string(shown), want) {
-			t.Errorf("parley %s: no %q in %s", line, want, shown)
-		}
-		screen.Close()
+		term.runUntil(t, line, "", regexp.MustCompile(regexp.QuoteMeta(want)))
 	}
 }

@@ -25,7 +25,7 @@ import (
 // testTerminal is a real terminal. Until the test reads its screen, it takes only a few kilobytes, and then holds its writers.
 type testTerminal struct {
 	file   *os.File
-	screen *bufio.Scanner
+	screen *bufio.Reader
 }
 
 func openTerminal(t *testing.T) testTerminal {
@@ -44,20 +44,22 @@ func openTerminal(t *testing.T) testTerminal {
 		}
 		closeBoth()
 	})
-	return testTerminal{file, bufio.NewScanner(screen)}
+	return testTerminal{file, bufio.NewReader(screen)}
 }
 
 // readUntil returns the lines up to the first one that contains a text.
 func (term testTerminal) readUntil(t *testing.T, text string) (lines []string) {
 	t.Helper()
-	for term.screen.Scan() {
-		lines = append(lines, term.screen.Text())
-		if strings.Contains(term.screen.Text(), text) {
+	for {
+		line, err := term.screen.ReadString('\n')
+		if err != nil {
+			t.Fatalf("the terminal has shown %d lines, and none with %q", len(lines), text)
+		}
+		lines = append(lines, strings.TrimSuffix(line, "\r\n"))
+		if strings.Contains(line, text) {
 			return lines
 		}
 	}
-	t.Fatalf("the terminal has shown %d lines, and none with %q", len(lines), text)
-	return nil
 }
 
 func TestAHeldTerminalStopsNeitherRequestsNorTheShutdown(t *testing.T) {
