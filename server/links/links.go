@@ -47,12 +47,11 @@ const punctuation = "-_"
 // Store keeps bytes under IDs. It is safe for concurrent use.
 type Store interface {
 	// Put keeps content under an ID. When it returns nil, the content survives a crash as far as the store can do that.
-	// If the ID has other content, Put returns ErrIDTaken. A full store may evict links, and returns ErrFull if it cannot
-	// make space. creator identifies the client, so that one client cannot take all the space.
+	// If the ID has other content, Put returns ErrIDTaken. A store never deletes a link to make space: it returns ErrFull.
+	// creator identifies the client, so that one client cannot take all the space.
 	// Put and Get return ErrRemoved for an ID that the operator has removed, which may happen at any time.
 	Put(ctx context.Context, id string, content []byte, creator string) error
-	// Get returns the content of an ID, or ErrNotFound. The link then counts as opened. The caller
-	// may change the bytes.
+	// Get returns the content of an ID, or ErrNotFound. The caller may change the bytes.
 	Get(ctx context.Context, id string) ([]byte, error)
 }
 

@@ -124,10 +124,5 @@ func (f *Folder) Read(name string) ([]byte, error) {
 	return nil, errors.Join(fs.ErrNotExist, os.Rename(path, path+damagedSuffix))
 }
 
-// Rename gives a file another name. After a crash it has one of the two names.
-func (f *Folder) Rename(name, newName string) error {
-	return os.Rename(filepath.Join(f.path, name), filepath.Join(f.path, newName))
-}
-
 // Remove removes a file if it exists.
 func (f *Folder) Remove(name string) error { return os.RemoveAll(filepath.Join(f.path, name)) }

@@ -1,5 +1,5 @@
 // Package filestore keeps each short link in a file of the data folder. One client may use a tenth of the space. When all
-// of it is used, a new link replaces the oldest ones that nobody has opened. A link that was opened stays.
+// of it is used, new links are refused. A link stays until the operator removes it.
 //
 // The operator removes a link by creating a file with its ID as the name in the folder "removed", even while the server runs.
 package filestore
@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 
 	"parley/internal/limit"
@@ -21,18 +22,30 @@ import (
 
 // link describes a stored link. The name of its file holds all of this, so the server starts without reading the files.
 type link struct {
+	fileName  string
 	id        string
-	sequence  int          // later links have higher numbers
 	creator   limit.Client // see creatorOf
 	diskBytes int
-	wasOpened bool
 }
 
-// fileNameFormat is the name of a link's file: sequence, creator, diskBytes, wasOpened and id.
+// fileNameFormat is the name of a link's file: a number, creator, diskBytes, a flag and id. The number and the flag have
+// no meaning, and any value is read.
 const fileNameFormat = "%d_%x_%d_%t_%s"
 
-func (l *link) fileName() string {
-	return fmt.Sprintf(fileNameFormat, l.sequence, l.creator, l.diskBytes, l.wasOpened, l.id)
+// newLink describes a link that is about to be stored.
+func newLink(id string, content []byte, client string) *link {
+	l := &link{id: id, creator: creatorOf(client), diskBytes: (len(content)/blockSize + 1) * blockSize}
+	l.fileName = fmt.Sprintf(fileNameFormat, 0, l.creator, l.diskBytes, true, l.id)
+	return l
+}
+
+// parseFileName describes the link in a file, and reports whether the name is that of a link.
+func parseFileName(name string) (*link, bool) {
+	l := &link{fileName: name}
+	_, err := fmt.Sscanf(name, fileNameFormat, new(int), &l.creator, &l.diskBytes, new(bool), &l.id)
+
+	// Sscanf stops at a space, so it would take a file manager's "NAME copy" for the link itself.
+	return l, err == nil && !strings.Contains(name, " ")
 }
 
 // blockSize is the unit in which file systems give out space.
@@ -51,7 +64,6 @@ type Store struct {
 	mu           sync.Mutex
 	byID         map[string]*link
 	diskBytes    limit.Usage
-	lastSequence int
 }
 
 // Open opens the links of a data folder. Together they may take bytesMax bytes.
@@ -68,60 +80,44 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 	if err := os.MkdirAll(removedDir, 0o755); err != nil {
 		return nil, err
 	}
+
 	s := &Store{files: files, removedDir: removedDir, bytesMax: bytesMax, creatorBytesMax: bytesMax / 10, byID: map[string]*link{}}
 	for _, name := range names {
-		l := new(link)
-		if _, err := fmt.Sscanf(name, fileNameFormat, &l.sequence, &l.creator, &l.diskBytes, &l.wasOpened, &l.id); err == nil {
+		if l, ok := parseFileName(name); ok {
 			s.addToIndex(l)
+		} else {
+			log.Warn("ignoring a file whose name is not that of a short link", "file", filepath.Join(dir, "links", name))
 		}
 	}
 	return s, nil
 }
 
-// Put implements links.Store. It evicts other links until the new one fits, and returns when the content is on the disk.
+// Put implements links.Store. It returns when the content is on the disk.
 func (s *Store) Put(_ context.Context, id string, content []byte, creator string) error {
-	l := &link{id: id, creator: creatorOf(creator)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch stored, err := s.read(l.id); {
+	switch stored, err := s.read(id); {
 	case err == nil:
 		return links.CheckSame(stored, content)
 	case !errors.Is(err, links.ErrNotFound):
 		return err
 	}
-	l.sequence = s.lastSequence + 1
-	l.diskBytes = (len(content)/blockSize + 1) * blockSize
-	if err := s.makeSpace(l); err != nil {
-		return err
+
+	l := newLink(id, content, creator)
+	if s.diskBytes.Of(l.creator)+l.diskBytes > s.creatorBytesMax || s.diskBytes.Total()+l.diskBytes > s.bytesMax {
+		return links.ErrFull
 	}
-	if err := s.files.Write(l.fileName(), content); err != nil {
+
+	if err := s.files.Write(l.fileName, content); err != nil {
 		return err
 	}
 	s.addToIndex(l)
 	return nil
 }
 
-// makeSpace evicts unopened links until l fits. It returns links.ErrFull if there are not enough of them, or if the creator
-// of l has used up their part.
-func (s *Store) makeSpace(l *link) error {
-	if s.diskBytes.Of(l.creator)+l.diskBytes > s.creatorBytesMax {
-		return links.ErrFull
-	}
-	for s.diskBytes.Total()+l.diskBytes > s.bytesMax {
-		victim := s.oldestUnopened()
-		if victim == nil {
-			return links.ErrFull
-		}
-		if err := s.delete(victim); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // delete removes a link from the disk and from the index.
 func (s *Store) delete(l *link) error {
-	if err := s.files.Remove(l.fileName()); err != nil {
+	if err := s.files.Remove(l.fileName); err != nil {
 		return err
 	}
 	s.removeFromIndex(l)
@@ -135,24 +131,11 @@ func (s *Store) UsedBytes() int {
 	return s.diskBytes.Total()
 }
 
-// Get returns the content of an ID, and notes that the link was opened.
+// Get implements links.Store.
 func (s *Store) Get(_ context.Context, id string) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	content, err := s.read(id)
-	if l := s.byID[id]; err == nil && !l.wasOpened {
-		s.markOpened(l)
-	}
-	return content, err
-}
-
-// markOpened notes in the name of its file that a link was opened. If that fails, the next Get tries again.
-func (s *Store) markOpened(l *link) {
-	updated := *l
-	updated.wasOpened = true
-	if err := s.files.Rename(l.fileName(), updated.fileName()); err == nil {
-		l.wasOpened = true
-	}
+	return s.read(id)
 }
 
 // read returns the content of an ID. If the file is missing or damaged, the link leaves the index, so that it can be
@@ -170,7 +153,7 @@ func (s *Store) read(id string) ([]byte, error) {
 	case l == nil:
 		return nil, links.ErrNotFound
 	}
-	content, err := s.files.Read(l.fileName())
+	content, err := s.files.Read(l.fileName)
 	if errors.Is(err, fs.ErrNotExist) {
 		s.removeFromIndex(l)
 		return nil, links.ErrNotFound
@@ -178,20 +161,9 @@ func (s *Store) read(id string) ([]byte, error) {
 	return content, err
 }
 
-// oldestUnopened returns the oldest link that nobody has opened, or nil.
-func (s *Store) oldestUnopened() (oldest *link) {
-	for _, l := range s.byID {
-		if !l.wasOpened && (oldest == nil || l.sequence < oldest.sequence) {
-			oldest = l
-		}
-	}
-	return oldest
-}
-
 func (s *Store) addToIndex(l *link) {
 	s.byID[l.id] = l
 	s.diskBytes.Add(l.creator, l.diskBytes)
-	s.lastSequence = max(s.lastSequence, l.sequence)
 }
 
 // removeFromIndex removes a link from the index, but not from the disk.

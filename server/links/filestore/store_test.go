@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"parley/server/links"
@@ -48,31 +49,79 @@ func (f fixture) has(want bool, ids ...string) {
 	}
 }
 
-// The store is filled exactly. After that, the oldest link that nobody has opened goes first, also after a restart.
+// The store is filled exactly. After that it refuses new links, also after a restart, and keeps those that nobody has opened.
 func TestStore(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir, 3)
 	s.make("192.0.2.1", "a", "_b-_1", "a", "c")
-	s.has(true, "a")
 	if err := s.Put(t.Context(), "a", []byte("another run"), ""); !errors.Is(err, links.ErrIDTaken) {
 		t.Errorf("other content under the same ID: %v", err)
 	}
-	if err := s.Put(t.Context(), "x", make([]byte, 3*blockSize), ""); !errors.Is(err, links.ErrFull) {
-		t.Errorf("a link that is larger than the store: %v", err)
+
+	for _, s := range []fixture{s, open(t, dir, 3), open(t, dir, 1)} {
+		if err := s.Put(t.Context(), "d", nil, "198.51.100.1"); !errors.Is(err, links.ErrFull) {
+			t.Errorf("a fourth link: %v", err)
+		}
+		s.make("198.51.100.1", "c") // it needs no space
 	}
-	open(t, dir, 3).make("198.51.100.1", "d")
+
 	s = open(t, dir, 3)
-	s.has(false, "_b-_1", "A", "x")
-	s.has(true, "a", "c", "d")
-	if err := s.Put(t.Context(), "e", nil, ""); !errors.Is(err, links.ErrFull) {
-		t.Errorf("a link beside three that were opened: %v", err)
+	s.has(true, "a", "_b-_1", "c")
+	s.has(false, "A", "d")
+}
+
+func TestEveryAcknowledgedLinkStays(t *testing.T) {
+	const space = 1 << 20
+	dir := t.TempDir()
+	store, err := Open(dir, space, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
 	}
+
+	var acknowledged []string
+	for i := range 400 {
+		id := fmt.Sprint("link", i)
+		switch err := store.Put(t.Context(), id, []byte("run "+id), fmt.Sprint("192.0.2.", i%200)); {
+		case err == nil:
+			acknowledged = append(acknowledged, id)
+		case !errors.Is(err, links.ErrFull):
+			t.Fatal(err)
+		}
+	}
+
+	if len(acknowledged) != space/blockSize {
+		t.Errorf("%d links were acknowledged, want %d", len(acknowledged), space/blockSize)
+	}
+	open(t, dir, space/blockSize).has(true, acknowledged...)
+}
+
+func TestAnUnreadableNameIsLogged(t *testing.T) {
+	dir := t.TempDir()
+	open(t, dir, 2).make("", "a")
+	names := []string{"notes.txt", "1_ab_4096_false_", "1_ab_4096_false_a copy"}
+	for _, name := range names {
+		if err := os.WriteFile(filepath.Join(dir, "links", name), nil, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	var logged strings.Builder
+	store, err := Open(dir, 2*blockSize, slog.New(slog.NewTextHandler(&logged, nil)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range names {
+		if !strings.Contains(logged.String(), name) || strings.Count(logged.String(), "\n") != len(names) {
+			t.Errorf("want a line about %q, and none about the link, in the log:\n%s", name, &logged)
+		}
+	}
+	fixture{t, store}.has(true, "a")
 }
 
 // One client gets a tenth of the space, also across a restart. Others keep their links, and can make more.
 func TestPerClientStorageLimit(t *testing.T) {
 	dir := t.TempDir()
-	open(t, dir, 30).make("192.0.2.1", "unopened")
+	open(t, dir, 30).make("192.0.2.1", "first")
 	open(t, dir, 30).make("2001:db8::1", "a", "b")
 	store, err := Open(dir, 30*blockSize, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -84,14 +133,14 @@ func TestPerClientStorageLimit(t *testing.T) {
 		t.Errorf("the fourth link of a visitor: %v", err)
 	}
 	s.make("192.0.2.2", "student")
-	s.has(true, "unopened", "student")
+	s.has(true, "first", "student")
 }
 
 func TestADamagedLinkCanBeMadeAgain(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir, 2)
 	s.make("", "a", "b")
-	if err := os.Truncate(filepath.Join(dir, "links", s.byID["a"].fileName()), 3); err != nil {
+	if err := os.Truncate(filepath.Join(dir, "links", s.byID["a"].fileName), 3); err != nil {
 		t.Fatal(err)
 	}
 	s.has(false, "a")
@@ -99,19 +148,7 @@ func TestADamagedLinkCanBeMadeAgain(t *testing.T) {
 	open(t, dir, 2).has(true, "a", "b")
 }
 
-// A link that is made after a restart is the newest one, however many links were removed before.
-func TestLinksKeepTheirAgeOverRestarts(t *testing.T) {
-	dir := t.TempDir()
-	const last = 20 // the order of a map cannot be right so often by chance
-	for i := range last + 1 {
-		s := open(t, dir, 2)
-		s.make(fmt.Sprint("192.0.2.", i), fmt.Sprint(i))
-		s.has(false, fmt.Sprint(i-2))
-	}
-	open(t, dir, 2).has(true, fmt.Sprint(last-1), fmt.Sprint(last))
-}
-
-// Whatever is made, opened, evicted and damaged, a store knows the same as one that is opened anew from its files.
+// Whatever is made, opened and damaged, a store knows the same as one that is opened anew from its files.
 func TestAStoreEqualsItsFiles(t *testing.T) {
 	dir, random := t.TempDir(), rand.New(rand.NewPCG(1, 2))
 	s := open(t, dir, 5)
@@ -123,7 +160,7 @@ func TestAStoreEqualsItsFiles(t *testing.T) {
 		case random.IntN(3) > 0:
 			s.has(true, id)
 		default:
-			if err := os.Truncate(filepath.Join(dir, "links", l.fileName()), 3); err != nil {
+			if err := os.Truncate(filepath.Join(dir, "links", l.fileName), 3); err != nil {
 				t.Fatal(err)
 			}
 			s.has(false, id)
@@ -151,15 +188,6 @@ func TestARemovedLinkStaysRemoved(t *testing.T) {
 	}
 }
 
-func TestALargeLinkEvictsSeveral(t *testing.T) {
-	s := open(t, t.TempDir(), 2)
-	s.make("192.0.2.1", "a", "b")
-	if err := s.Put(t.Context(), "large", make([]byte, blockSize), "192.0.2.2"); err != nil {
-		t.Fatal(err)
-	}
-	s.has(false, "a", "b")
-}
-
 // While one of its folders is unusable, the store confirms nothing, serves nothing that may be removed, and forgets nothing.
 func TestAFailingFolderLosesNothing(t *testing.T) {
 	for _, name := range []string{"links", "removed"} {
@@ -171,10 +199,8 @@ func TestAFailingFolderLosesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		for _, size := range []int{1, blockSize} { // the second one needs the space of "a"
-			if s.Put(t.Context(), "b", make([]byte, size), "192.0.2.2") == nil {
-				t.Errorf("without %q, a link of %d bytes is confirmed", name, size)
-			}
+		if s.Put(t.Context(), "b", []byte("run b"), "192.0.2.2") == nil {
+			t.Errorf("without %q, a link is confirmed", name)
 		}
 		if _, err := s.Get(t.Context(), "a"); err == nil || errors.Is(err, links.ErrNotFound) {
 			t.Errorf("without %q, a link is opened with %v", name, err)
@@ -188,16 +214,4 @@ func TestAFailingFolderLosesNothing(t *testing.T) {
 		}
 		s.has(true, "a")
 	}
-}
-
-func TestAFailedRenameLosesNoLink(t *testing.T) {
-	dir := t.TempDir()
-	s := open(t, dir, 1)
-	s.make("", "a")
-	opened := *s.byID["a"]
-	opened.wasOpened = true
-	if err := os.Mkdir(filepath.Join(dir, "links", opened.fileName()), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	s.has(true, "a", "a")
 }

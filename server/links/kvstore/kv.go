@@ -7,30 +7,26 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"time"
 
 	"parley/server/links"
 )
 
 // Namespace is a key-value store. Get returns links.ErrNotFound if the key has no value.
-// Put returns links.ErrFull if the quota of writes is used up. A value expires after its lifetime, unless that is 0.
+// Put returns links.ErrFull if the quota of writes is used up. A value that Put wrote never expires.
 type Namespace interface {
 	Get(key string) (value string, err error)
-	Put(key, value string, lifetime time.Duration) error
+	Put(key, value string) error
 }
 
 // The prefixes of keys. The number is the version of the format.
 const (
-	openedPrefix   = "link:1:"     // for links that were opened
-	unopenedPrefix = "link:1:new:" // for links that nobody has opened
+	linkPrefix = "link:1:"
+	// Links under this prefix were stored with an expiry date. Get and Put copy such a link to linkPrefix.
+	expiringPrefix = "link:1:new:"
 	// The operator removes a link by writing this key, with any value. It is a key of its own, because a replica that has
-	// not seen the removal yet may still write the other two.
+	// not seen the removal yet may still write the link.
 	removedPrefix = "link:1:removed:"
 )
-
-// UnopenedLifetime is how long a link is kept if nobody opens it. A Namespace reports neither how full it is
-// nor what is oldest, so links expire instead of being replaced.
-const UnopenedLifetime = 90 * 24 * time.Hour
 
 // Store is a links.Store in a Namespace.
 type Store struct{ Namespace Namespace }
@@ -40,39 +36,34 @@ type Store struct{ Namespace Namespace }
 // almost never happens, and the handler notices it (links.MatchesID).
 func (s Store) Put(_ context.Context, id string, content []byte, _ string) error {
 	// Read first: most links are submitted more than once, reads are cheap, and writes have a quota.
-	stored, unopened, err := s.lookUp(id)
-	if errors.Is(err, links.ErrNotFound) {
-		return s.Namespace.Put(unopenedPrefix+id, string(content), UnopenedLifetime)
+	stored, isExpiring, err := s.lookUp(id)
+	switch {
+	case errors.Is(err, links.ErrNotFound), isExpiring && stored == string(content):
+		return s.Namespace.Put(linkPrefix+id, string(content))
+	case err != nil:
+		return err
 	}
-	if err == nil {
-		err = links.CheckSame([]byte(stored), content)
-	}
-	if err == nil && unopened {
-		// Restart the link's lifetime. If that fails, the link is still there.
-		_ = s.Namespace.Put(unopenedPrefix+id, stored, UnopenedLifetime)
-	}
-	return err
+	return links.CheckSame([]byte(stored), content)
 }
 
-// Get returns what is kept under an ID. After the first Get, the link no longer expires.
+// Get returns what is kept under an ID.
 func (s Store) Get(_ context.Context, id string) ([]byte, error) {
-	value, unopened, err := s.lookUp(id)
-	if unopened {
+	value, isExpiring, err := s.lookUp(id)
+	if isExpiring {
 		// If today's quota of writes is used up, the next Get tries again.
-		const unlimitedLifetime = 0
-		_ = s.Namespace.Put(openedPrefix+id, value, unlimitedLifetime)
+		_ = s.Namespace.Put(linkPrefix+id, value)
 	}
 	return []byte(value), err
 }
 
-// lookUp looks for an ID among the removed links, the opened ones, and then the others.
-func (s Store) lookUp(id string) (value string, unopened bool, err error) {
+// lookUp looks for an ID among the removed links, the permanent ones, and then the expiring ones.
+func (s Store) lookUp(id string) (value string, isExpiring bool, err error) {
 	if _, err = s.Namespace.Get(removedPrefix + id); !errors.Is(err, links.ErrNotFound) {
 		return "", false, cmp.Or(err, links.ErrRemoved)
 	}
-	if value, err = s.Namespace.Get(openedPrefix + id); !errors.Is(err, links.ErrNotFound) {
+	if value, err = s.Namespace.Get(linkPrefix + id); !errors.Is(err, links.ErrNotFound) {
 		return value, false, err
 	}
-	value, err = s.Namespace.Get(unopenedPrefix + id)
+	value, err = s.Namespace.Get(expiringPrefix + id)
 	return value, err == nil, err
 }

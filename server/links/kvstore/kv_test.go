@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"time"
 
 	"parley/server/links"
 )
@@ -12,7 +11,6 @@ import (
 // memory is a Namespace that fails as it is told.
 type memory struct {
 	kept     map[string]string
-	lifetime map[string]time.Duration
 	get, put error
 	writes   int
 }
@@ -28,11 +26,10 @@ func (m *memory) Get(key string) (string, error) {
 	return v, nil
 }
 
-func (m *memory) Put(key, value string, lifetime time.Duration) error {
+func (m *memory) Put(key, value string) error {
 	m.writes++
 	if m.put == nil {
 		m.kept[key] = value
-		m.lifetime[key] = lifetime
 	}
 	return m.put
 }
@@ -40,7 +37,7 @@ func (m *memory) Put(key, value string, lifetime time.Duration) error {
 // TestStore checks what a links.Store guarantees.
 func TestStore(t *testing.T) {
 	ctx := context.Background()
-	m := &memory{kept: map[string]string{}, lifetime: map[string]time.Duration{}}
+	m := &memory{kept: map[string]string{}}
 	s := Store{m}
 	if _, err := s.Get(ctx, "one"); !errors.Is(err, links.ErrNotFound) {
 		t.Errorf("nothing is kept, and Get says %v", err)
@@ -50,8 +47,8 @@ func TestStore(t *testing.T) {
 			t.Errorf("Put: %v", err)
 		}
 	}
-	if m.writes != 2 {
-		t.Errorf("a link that is made again has to get a new lifetime, and there were %d writes", m.writes)
+	if m.writes != 1 || m.kept["link:1:one"] != "a" {
+		t.Errorf("a link that is made twice leaves %v, after %d writes", m.kept, m.writes)
 	}
 	if err := s.Put(ctx, "one", []byte("b"), ""); !errors.Is(err, links.ErrIDTaken) {
 		t.Errorf("another content under the same ID: %v", err)
@@ -59,16 +56,34 @@ func TestStore(t *testing.T) {
 	if b, err := s.Get(ctx, "one"); err != nil || string(b) != "a" {
 		t.Errorf("kept is %q, %v", b, err)
 	}
-	// Opened, it is kept for good; before, for some time.
-	if m.lifetime["link:1:new:one"] != UnopenedLifetime || m.kept["link:1:one"] != "a" || m.lifetime["link:1:one"] != 0 || m.writes != 3 {
-		t.Errorf("kept is %v, for %v, after %d writes", m.kept, m.lifetime, m.writes)
+}
+
+// A link with an expiry date becomes permanent when it is opened or made again. Making it is acknowledged only then.
+func TestAnExpiringLinkStays(t *testing.T) {
+	m := &memory{kept: map[string]string{"link:1:new:one": "a", "link:1:new:two": "b"}, put: links.ErrFull}
+	s := Store{m}
+	if b, err := s.Get(t.Context(), "one"); err != nil || string(b) != "a" {
+		t.Errorf("without writes, the link is %q, %v", b, err)
 	}
+	if err := s.Put(t.Context(), "two", []byte("b"), ""); !errors.Is(err, links.ErrFull) {
+		t.Errorf("without writes, making the link again gives %v", err)
+	}
+
+	m.put = nil
+	if err := s.Put(t.Context(), "one", []byte("c"), ""); !errors.Is(err, links.ErrIDTaken) {
+		t.Errorf("another content under the same ID: %v", err)
+	}
+	_, err := s.Get(t.Context(), "one")
+	if err := errors.Join(err, s.Put(t.Context(), "two", []byte("b"), "")); err != nil {
+		t.Fatal(err)
+	}
+
 	delete(m.kept, "link:1:new:one")
-	if s.Put(ctx, "one", []byte("a"), "") != nil || m.writes != 3 {
-		t.Errorf("a link that was opened costs another write")
-	}
-	if b, err := s.Get(ctx, "one"); err != nil || string(b) != "a" || m.writes != 3 {
-		t.Errorf("opened again, it is %q, %v, after %d writes", b, err, m.writes)
+	delete(m.kept, "link:1:new:two")
+	for id, want := range map[string]string{"one": "a", "two": "b"} {
+		if b, err := s.Get(t.Context(), id); err != nil || string(b) != want {
+			t.Errorf("after its expiry date, %s is %q, %v", id, b, err)
+		}
 	}
 }
 

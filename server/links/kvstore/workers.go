@@ -4,7 +4,6 @@ package kvstore
 
 import (
 	"strings"
-	"time"
 
 	"github.com/syumai/workers/cloudflare/kv"
 
@@ -36,8 +35,8 @@ func (w workersNamespace) Get(key string) (string, error) {
 }
 
 // Put writes the value under a key.
-func (w workersNamespace) Put(key, value string, lifetime time.Duration) error {
-	err := w.ns.PutString(key, value, &kv.PutOptions{ExpirationTTL: int(lifetime / time.Second)})
+func (w workersNamespace) Put(key, value string) error {
+	err := w.ns.PutString(key, value, nil)
 	if err != nil && strings.Contains(err.Error(), "limit exceeded") { // the daily quota of writes
 		return links.ErrFull
 	}
