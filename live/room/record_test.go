@@ -15,6 +15,16 @@ import (
 	"parley/live/frame"
 )
 
+// encodeEdited encodes a record that decodeRecord returned, with its actions as they are now.
+func encodeEdited(rec *roomRecord) []byte {
+	var stream actionStream
+	for i := range rec.actions {
+		stream.add(&rec.actions[i])
+	}
+	rec.ActionStream = stream.encoded.Bytes()
+	return rec.encode()
+}
+
 // A record holds all of a room: the restored room is stored as the same bytes. A part of a record is refused.
 func TestRecords(t *testing.T) {
 	l, tabs := class(t, classScript, 30)
@@ -33,7 +43,7 @@ func TestRecords(t *testing.T) {
 	l.until(Second)
 	b := l.room.Stop(l.now)
 	rec, err := decodeRecord(b)
-	if err != nil || len(rec.Members) != 4 || len(rec.Actions) != 1 || !rec.Locked || len(rec.Earlier) != 1 || len(rec.Spare) != 2 || rec.AnswerTime == 0 {
+	if err != nil || len(rec.Members) != 4 || len(rec.actions) != 1 || !rec.Locked || len(rec.Earlier) != 1 || len(rec.Spare) != 2 || rec.AnswerTime == 0 {
 		t.Fatalf("%+v, %v", rec, err)
 	}
 	r, err := Restore(l.c, roomID, b, l.now+Hour)
@@ -60,23 +70,23 @@ func TestDamagedRecords(t *testing.T) {
 	stored := l.room.Stop(l.now)
 	unreadable, _ := decodeRecord(stored)
 	unreadable.Script = "engine none\n"
-	if _, err := Restore(l.c, roomID, unreadable.encode(), l.now); err == nil || !strings.Contains(err.Error(), "read the room's script") {
+	if _, err := Restore(l.c, roomID, encodeEdited(unreadable), l.now); err == nil || !strings.Contains(err.Error(), "read the room's script") {
 		t.Errorf("an unreadable script: got %v", err)
 	}
 	l.c.OnReplayFailed = nil
 	for name, damage := range map[string]func(*roomRecord){
-		"an unreadable action": func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
+		"an unreadable action": func(rec *roomRecord) { rec.actions[0].Line = "at 1s fly" },
 		"another digest":       func(rec *roomRecord) { rec.Digest++ },
 		"more events":          func(rec *roomRecord) { rec.Events++ },
-		"a missing action":     func(rec *roomRecord) { rec.Actions = nil },
+		"a missing action":     func(rec *roomRecord) { rec.actions = nil },
 		"an action too many": func(rec *roomRecord) {
-			rec.Actions = append(rec.Actions, doneAction{Did: frame.Did{Line: "at 100s heal all"}})
+			rec.actions = append(rec.actions, doneAction{Did: frame.Did{Line: "at 100s heal all"}})
 		},
 		"half of the run": func(rec *roomRecord) { rec.Horizon /= 2 },
 	} {
 		rec, _ := decodeRecord(stored)
 		damage(rec)
-		if r, err := Restore(l.c, roomID, rec.encode(), l.now); err != nil || r.hasBegun() || !r.restarted {
+		if r, err := Restore(l.c, roomID, encodeEdited(rec), l.now); err != nil || r.hasBegun() || !r.restarted {
 			t.Errorf("%s: the run has not begun again: %v", name, err)
 		}
 	}
@@ -135,7 +145,7 @@ func TestARunOfAnotherVersionBeginsAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	x.Digest++
-	if l.room, err = Restore(l.c, roomID, x.encode(), l.now); err != nil {
+	if l.room, err = Restore(l.c, roomID, encodeEdited(x), l.now); err != nil {
 		t.Fatal(err)
 	}
 	l.stored = durableOf(l.room)
@@ -342,12 +352,12 @@ func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
 	l.pose(ada, 1)
 	rec, _ := decodeRecord(l.room.Stop(l.now))
 	rec.Digest++
-	r, err := Restore(l.c, roomID, rec.encode(), l.now)
+	r, err := Restore(l.c, roomID, encodeEdited(rec), l.now)
 	if err != nil {
 		t.Fatal(err)
 	}
 	again, _ := decodeRecord(r.encodeRecord())
-	if again.State != frame.Lobby || len(again.Questions)+len(again.Actions) > 0 || again.AnswerTime != 0 ||
+	if again.State != frame.Lobby || len(again.Questions)+len(again.actions) > 0 || again.AnswerTime != 0 ||
 		again.Lesson != rec.Lesson || again.QuestionMode != rec.QuestionMode || again.Boots < l.room.seat(2).boot {
 		t.Errorf("the room is %+v", again)
 	}

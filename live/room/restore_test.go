@@ -36,7 +36,7 @@ func TestARoomOutlivesItsRun(t *testing.T) {
 			l.c.OnReplayFailed = func(error) { failures++ }
 			rec, _ := decodeRecord(l.room.Stop(l.now))
 			spoil(l, rec)
-			l.store = rec.encode()
+			l.store = encodeEdited(rec)
 			for range 2 { // the second time, the lobby is restored
 				l.room, l.store = restoredRoom(t, l)
 				for _, x := range tabs {
