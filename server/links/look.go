@@ -21,7 +21,6 @@ import (
 type Look struct {
 	snippet.Look
 	Width  string // "320" or "640" to draw the whole figure at that width in pixels; "" to draw one part of it
-	Height string // that the article reserves for the figure, in pixels; only a lone message flow depends on it
 	Detail string // of the message flow; see scene.Excerpt
 
 	previewSize poster.PreviewSize // zero for a still picture
@@ -30,7 +29,7 @@ type Look struct {
 // allFields returns the fields of the look with the names of their parameters.
 func (l *Look) allFields() []snippet.Field {
 	return append(l.Fields(), []snippet.Field{
-		{Name: "width", Value: &l.Width}, {Name: "height", Value: &l.Height}, {Name: "detail", Value: &l.Detail},
+		{Name: "width", Value: &l.Width}, {Name: "detail", Value: &l.Detail},
 	}...)
 }
 
@@ -54,9 +53,6 @@ func ParseLook(q url.Values) (Look, error) {
 	var l Look
 	for _, f := range l.allFields() {
 		*f.Value = q.Get(f.Name)
-	}
-	if _, err := strconv.Atoi(l.Height); err != nil || l.Width == "" { // it used to be unknown, so it is never an error
-		l.Height = ""
 	}
 	if err := cmp.Or(l.checkMomentsAndLang(), l.checkView(), l.checkChoices()); err != nil {
 		return Look{}, err
@@ -129,12 +125,10 @@ func (l Look) WithScenarioView(run *Run) Look {
 // PosterOptions returns the options for a picture with this look, of a run that ends at runEnd.
 func (l Look) PosterOptions(runEnd consensus.Time) poster.Options {
 	width, _ := strconv.Atoi(l.Width)
-	height, _ := strconv.Atoi(l.Height)
 	speed, _ := strconv.ParseFloat(l.Speed, 64)
 	return poster.Options{
 		Moment: l.T, Until: l.Until, RunEnd: runEnd, Detail: l.Detail, Speed: speed,
 		View: l.View, Theme: l.Theme, Lang: l.Lang, Width: width, Interactive: l.Mode == "play",
-		HasLowFlow: height < scene.WideFlowHeight,
 	}
 }
 

@@ -227,7 +227,7 @@ func TestEachParameterReachesItsField(t *testing.T) {
 	if got := look.Query().Encode(); got != query.Encode() {
 		t.Errorf("the look is written as %s", got)
 	}
-	if got := look.PosterOptions(5); got != (poster.Options{RunEnd: 5, Moment: "m1", View: "logs", Theme: "dark", Lang: "zh", Width: 320, Interactive: true, HasLowFlow: true, Until: "m2", Speed: 2}) {
+	if got := look.PosterOptions(5); got != (poster.Options{RunEnd: 5, Moment: "m1", View: "logs", Theme: "dark", Lang: "zh", Width: 320, Interactive: true, Until: "m2", Speed: 2}) {
 		t.Errorf("the picture shows %+v", got)
 	}
 }

@@ -61,9 +61,9 @@ type Store struct {
 	removedDir                string
 	bytesMax, creatorBytesMax int
 
-	mu           sync.Mutex
-	byID         map[string]*link
-	diskBytes    limit.Usage
+	mu        sync.Mutex
+	byID      map[string]*link
+	diskBytes limit.Usage
 }
 
 // Open opens the links of a data folder. Together they may take bytesMax bytes.

@@ -184,10 +184,9 @@ func TestTheFlowsPosterFitsTheBoxOfItsSnippet(t *testing.T) {
 		t.Fatal(err)
 	}
 	for query, size := range map[string]string{
-		"width=640&height=600":      "0 0 640 600",
-		"width=320&height=640&t=m1": "0 0 320 640",
-		"width=640":                 "0 0 640 421", // as in older snippets
-		"width=640&height=421":      "0 0 640 421",
+		"width=640":            "0 0 640 600",
+		"width=320&t=m1":       "0 0 320 640",
+		"width=640&height=600": "0 0 640 600", // an unknown parameter is ignored
 	} {
 		values, _ := url.ParseQuery("view=flow&" + query)
 		look, _ := links.ParseLook(values)

@@ -24,7 +24,7 @@ type Figure struct {
 	HasChoices  bool     // see shape.Traits
 	Captions    []string // the captions of the markers, in the language of the reader
 	CanAct      bool     // the reader may act, so there is a row of buttons
-	// HasLowFlow gives a lone message flow no more height than a ring. Slides have no more, nor do older snippets reserve more.
+	// HasLowFlow gives a lone message flow no more height than a ring. Slides have no more.
 	HasLowFlow bool
 
 	ringExtraPercent int // what the ring gets beyond half of a wide figure; see FitLogs
@@ -152,7 +152,7 @@ const (
 
 // The heights of a figure that has only the message flow: enough for one ballot of Paxos, within a small screen.
 const (
-	WideFlowHeight   = 600
+	wideFlowHeight   = 600
 	narrowFlowHeight = 640
 )
 
@@ -230,7 +230,7 @@ func (f *Figure) Height(width int) int {
 
 	scrubberHeight, flowHeight := narrowScrubberHeight, narrowFlowHeight
 	if wide {
-		scrubberHeight, flowHeight = wideScrubberHeight, WideFlowHeight
+		scrubberHeight, flowHeight = wideScrubberHeight, wideFlowHeight
 	}
 	height := titleBarHeight + max(ringColumn, otherParts) + f.captionHeight(wide) + scrubberHeight
 	if HasFlow(f.View) && len(f.rows(wide)) == 1 && !f.HasLowFlow {
