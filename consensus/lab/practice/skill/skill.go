@@ -145,16 +145,11 @@ func Parse(text string) (p Progress) {
 // parseRecord parses what follows the name of a case.
 func parseRecord(text string) (record, bool) {
 	state, counts, _ := strings.Cut(text, ":")
-	missesText, triesText, hasTries := strings.Cut(counts, ":")
+	missesText, triesText, _ := strings.Cut(counts, ":")
 	misses, err := strconv.ParseUint(missesText, 10, 8)
 	if err != nil || state != open && state != halfway && state != shown {
 		return record{}, false
 	}
-	tries := misses
-	if hasTries {
-		tries, err = strconv.ParseUint(triesText, 10, 8)
-	} else if state == shown { // stored when one right try was enough
-		tries = min(misses+1, countMax)
-	}
+	tries, err := strconv.ParseUint(triesText, 10, 8)
 	return record{state: state, misses: uint8(misses), tries: uint8(tries)}, err == nil
 }

@@ -32,11 +32,11 @@ func TestMissedCaseComesBack(t *testing.T) {
 
 func TestWeakest(t *testing.T) {
 	for text, want := range map[string]problem.Kind{
-		"":                                   problem.Read,
-		"no-overlap:shown:9":                 problem.Election,
-		"conflict:open:1 one-ballot:open:2":  problem.Chosen,
-		"conflict:open:1 one-ballot:shown:2": problem.Append,
-		"retired:shown:0 one-ballot:open:30": problem.Chosen,
+		"":                                       problem.Read,
+		"no-overlap:shown:9:10":                  problem.Election,
+		"conflict:open:1:1 one-ballot:open:2:2":  problem.Chosen,
+		"conflict:open:1:1 one-ballot:shown:2:3": problem.Append,
+		"retired:shown:0:1 one-ballot:open:30:30": problem.Chosen,
 	} {
 		if got, ok := Parse(text).Weakest(); got != want || !ok {
 			t.Errorf("%q: got kind %d, want %d", text, got, want)
@@ -66,18 +66,17 @@ func TestEveryCaseSurvivesStorage(t *testing.T) {
 }
 
 func TestDamagedTextStartsAfresh(t *testing.T) {
-	for _, damage := range []string{"4/5", "conflict:shown", "conflict:yes:0", "conflict:open:-1", "conflict:open:256", "conflict:open:1:x"} {
-		if got := Parse("minority:shown:0 " + damage).String(); got != "" {
+	for _, damage := range []string{
+		"4/5", "conflict:shown", "conflict:shown:0", "conflict:yes:0:1", "conflict:open:-1:1", "conflict:open:256:1", "conflict:open:1:x",
+	} {
+		if got := Parse("minority:shown:0:1 " + damage).String(); got != "" {
 			t.Errorf("%q leaves %q", damage, got)
 		}
 	}
 }
 
-func TestProgressWithoutTriesStillLoads(t *testing.T) {
-	p := Parse("minority:shown:0 old-entry:shown:2 two-elections:open:3")
-	if want := "minority:shown:0:1 old-entry:shown:2:3 two-elections:open:3:3"; p.String() != want {
-		t.Errorf("got %q, want %q", p, want)
-	}
+func TestOptionalCaseDoesNotHoldUpASkill(t *testing.T) {
+	p := Parse("minority:shown:0:1 old-entry:shown:2:3 two-elections:open:3:3")
 	if _, ok := p.Next(problem.Loss.Cases()); ok || !p.IsEarned(problem.Loss) {
 		t.Error("the optional case holds up the skill")
 	}
