@@ -228,6 +228,7 @@ func (r *Room) roomState() *frame.Room {
 	f := &frame.Room{
 		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Continues: r.continues, Restarted: r.restarted,
 		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.skipsIdle, Code: r.code, Locked: r.locked,
+		RetentionSeconds: uint32(r.config.Limits.EmptyRetention / Second),
 	}
 	for _, m := range r.members {
 		f.Members = append(f.Members, frame.Member{

@@ -92,6 +92,9 @@ func testShortCodes(t *testing.T, r Relay) {
 		status, page := r.fetch(t, "GET", "/join?code="+strings.ToLower(code), "", "Accept", "text/html")
 		return status == 200 && strings.Contains(page, `<meta name="parley-room" content="`+c.room.ID+`"`) // after the redirect
 	}
+	if got := c.bots[ownerBot].View().Room.RetentionSeconds; got != 24*60*60 {
+		t.Errorf("the room says that it ends after %d s, want 24 hours", got)
+	}
 	first := c.bots[ownerBot].View().Room.Code
 	if !leadsHere(first) {
 		t.Errorf("the code %q does not lead to its room", first)
