@@ -172,6 +172,13 @@ addEventListener("keydown", (event) => {
     }
 });
 
+// <parley-play> appends the saved state to the fragment. The other scripts expect the fragment without it.
+const [, savedSuffix] = location.hash.split(/&(?=saved=)/);
+const saved = new URLSearchParams(savedSuffix).get("saved") ?? "";
+if (savedSuffix) {
+    history.replaceState(null, "", location.href.replace(/#?&saved=[^#]*$/, ""));
+}
+
 // A server puts the run of ?s=NAME into the page. A static copy cannot, but its program knows the scenarios.
 const code = query.has("s") ? `s=${query.get("s")}` : location.hash.slice(1);
 const meta = document.querySelector("meta[name=parley-recording]");
@@ -180,7 +187,7 @@ window.parleyFrame = {
     alone,
     lacksFiles,
     code: meta ? meta.content : code,
-    saved: /^parley:(.*)/s.exec(window.name)?.[1] ?? "",
+    saved,
     tell,
     tellPreview(playing) {
         deferred ??= [];

@@ -42,7 +42,10 @@ function makePreview({problem, heading, picture}) {
     preview.querySelector("figure").innerHTML = picture;
     preview.querySelector("button").onclick = () => {
         const own = stored(ownKey).split(" ");
-        store(ownKey, own.filter((other) => other !== problem).join(" "));
+        if (!store(ownKey, own.filter((other) => other !== problem).join(" "))) {
+            byID("assign").querySelector("[role=alert]").textContent = byID("assign").dataset.unsaved;
+            return;
+        }
         preview.remove();
         byID("assigned").hidden = true;
         byID("add-own").focus();

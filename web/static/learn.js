@@ -1,9 +1,8 @@
 // Pages that exist in each language, such as the library and the example article: the visitor's language,
 // and in the library how far the visitor has come. It runs before anything is painted.
 import {showProgress} from "./shared/course.js";
-import {preferredLanguage} from "./shared/language.js";
+import {chooseLanguage, preferredLanguage} from "./shared/language.js";
 import {prefetchProgram} from "./shared/prefetch.js";
-import {store} from "./shared/storage.js";
 
 // An English address names no language, so it leads on to the visitor's own. Any other address keeps its language.
 const others = [...document.querySelectorAll("link[hreflang]")];
@@ -18,8 +17,8 @@ if (isLeaving) {
 addEventListener("load", () => "prefetch" in document.documentElement.dataset && prefetchProgram());
 
 addEventListener("DOMContentLoaded", () => {
-    for (const link of document.querySelectorAll("[data-language]")) {
-        link.addEventListener("click", () => store("parley.language", link.dataset.language));
+    for (const link of document.querySelectorAll("a[data-language]")) {
+        link.addEventListener("click", () => (link.href = chooseLanguage(link.dataset.language, link.href)));
     }
     if (!isLeaving) {
         showProgress();

@@ -1,5 +1,6 @@
 // The header of every page (server/site/sitegen/templates/header.html): menu, theme, language and search. It runs
 // before anything is painted, so that a page never flashes in the wrong theme.
+import {chooseLanguage} from "./shared/language.js";
 import {store, stored} from "./shared/storage.js";
 import {useTheme} from "./shared/theme.js";
 import {connectSearch} from "./site/search.js";
@@ -12,7 +13,7 @@ function toggleTheme() {
     const next = (document.documentElement.dataset.theme ?? system) === "dark" ? "light" : "dark";
     const theme = next === system ? "" : next;
     useTheme(theme);
-    store("parley.theme", theme);
+    store("parley.theme", theme); // if that fails, the theme lasts for this page
     document.dispatchEvent(new CustomEvent("parley-theme", {detail: theme})); // the playground repaints its canvases
 }
 
@@ -50,7 +51,7 @@ addEventListener("DOMContentLoaded", () => {
     // A page that exists in each language has a link to the other one. The others choose their language when they load.
     for (const button of header.querySelectorAll("button[data-language]")) {
         button.addEventListener("click", () => {
-            store("parley.language", button.dataset.language);
+            history.replaceState(history.state, "", chooseLanguage(button.dataset.language, location.href));
             location.reload();
         });
     }

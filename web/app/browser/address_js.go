@@ -140,7 +140,23 @@ func (b *browser) adoptHistoryEntry() {
 // replaceAddress changes the URL of the current entry of the history, which keeps its number.
 func replaceAddress(url string) {
 	state := js.Global().Get("history").Get("state")
-	changeHistory("replaceState", state, "", url)
+	changeHistory("replaceState", state, "", withLanguage(url))
+}
+
+// withLanguage adds the page's language to a URL if the address bar names it, as it does when the browser could not store
+// the visitor's choice.
+func withLanguage(url string) string {
+	language := texts.Page().Code()
+	if !strings.Contains(js.Global().Get("location").Get("search").String(), "lang="+language) {
+		return url
+	}
+
+	path, _, _ := strings.Cut(url, "#")
+	separator := "?"
+	if strings.Contains(path, "?") {
+		separator = "&"
+	}
+	return path + separator + "lang=" + language + url[len(path):]
 }
 
 // changeHistory calls pushState or replaceState. Safari and Firefox throw if a page does that too often in a short time.

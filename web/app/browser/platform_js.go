@@ -39,7 +39,7 @@ func (o *outside) ShowAddress(address string, replace bool) {
 	if replace {
 		replaceAddress("./" + address)
 	} else {
-		changeHistory("pushState", nil, "", "./"+address)
+		changeHistory("pushState", nil, "", withLanguage("./"+address))
 		o.browser.adoptHistoryEntry()
 	}
 	o.browser.shownAddress = o.browser.currentAddress()

@@ -7,10 +7,9 @@ import (
 	"parley/web/internal/callback"
 )
 
-// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. The map holds the values
-// that the browser has refused, because its storage is forbidden or full, until the page is closed. Back, Forward and the
-// owner of a room need them. A page that is embedded in an article keeps nothing.
-type storage map[string]string
+// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. A page that is embedded
+// in an article keeps nothing.
+type storage struct{}
 
 // area returns the browser's storage for a key, and whether the page may use it.
 func (storage) area(key string) (area js.Value, ok bool) {
@@ -24,26 +23,18 @@ func (storage) area(key string) (area js.Value, ok bool) {
 	return area, area.Truthy()
 }
 
-func (s storage) Store(key, value string) {
+func (s storage) Store(key, value string) bool {
 	if isEmbedded() {
-		return
+		return false
 	}
 
 	area, ok := s.area(key)
-	isStored := ok && callback.Try(func() { area.Call("setItem", "parley."+key, value) })
-	if isStored {
-		delete(s, key)
-	} else {
-		s[key] = value
-	}
+	return ok && callback.Try(func() { area.Call("setItem", "parley."+key, value) })
 }
 
 func (s storage) Load(key string) string {
 	if isEmbedded() {
 		return ""
-	}
-	if refused, ok := s[key]; ok { // a full storage may still have an older value
-		return refused
 	}
 
 	var item js.Value

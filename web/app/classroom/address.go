@@ -57,7 +57,9 @@ func (c *Classroom) TakeOwnerKey(address string) string {
 	room, key, ok := strings.Cut(address, ownerKeySeparator)
 	isValidKey := key != "" && len(key) <= frame.TokenMax && !strings.ContainsAny(key, " \t\n")
 	if id := RoomIDOf(room); ok && id != "" && isValidKey {
-		live.OfferOwnerKey(c.ws.Storage, id, key)
+		if !live.OfferOwnerKey(c.ws.Storage, id, key) {
+			c.offeredKey = roomKey{id, key}
+		}
 		return room
 	}
 	return address

@@ -42,6 +42,9 @@ type Classroom struct {
 	roomSizes    map[string]int   // by room: its number of nodes, known before it is entered
 	opensForNode consensus.NodeID // the node that this tab was just opened to run, or None
 	opensAsWall  bool             // this tab was opened as the wall of a room
+
+	// Owner keys that the browser could not store: one from an owner link, and one that is known to be valid.
+	offeredKey, unsavedKey roomKey
 }
 
 // New returns the classroom of a workspace, which is not in a room yet.

@@ -1,6 +1,7 @@
 package classroom
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -26,6 +27,9 @@ type Dialog struct {
 	dialogState
 	ws    *workspace.Workspace
 	class *Classroom
+
+	name     string // the name that the visitor gave last on this page
+	runsNode *bool  // what they chose on this page; nil: nothing
 }
 
 // dialogState is what the dialog forgets each time it opens.
@@ -53,7 +57,7 @@ type dialogState struct {
 func (d *Dialog) show() {
 	w := d.ws
 	d.dialogState = dialogState{Open: true}
-	d.Name.Text = w.Storage.Load(storageKeyName)
+	d.Name.Text = cmp.Or(d.name, w.Storage.Load(storageKeyName))
 	d.CreateKey.Text = w.Storage.Load(storageKeyCreateKey)
 	if r := d.class.Room(); r != nil && r.HasStatus() {
 		d.Name.Text = r.NameOf(r.MyNumber)
@@ -106,6 +110,7 @@ func (d *Dialog) checkName() bool {
 	if d.Name.Problem != "" {
 		return false
 	}
+	d.name = d.Name.Text
 	d.ws.Storage.Store(storageKeyName, d.Name.Text)
 	return true
 }
@@ -164,7 +169,12 @@ func (d *Dialog) requestRoom(setup scenario.Setup, done func(id string)) {
 			done("")
 			return
 		}
-		live.StoreOwnerKey(w.Storage, created.ID, created.OwnerKey)
+		if !live.StoreOwnerKey(w.Storage, created.ID, created.OwnerKey) {
+			d.class.unsavedKey = roomKey{created.ID, created.OwnerKey}
+			if !d.IsInviting { // the dialog of a class has its own warning
+				w.Player.Unsaved.Report(texts.Get("unsaved.tabs"))
+			}
+		}
 		done(created.ID)
 	})
 }
@@ -206,10 +216,17 @@ func (c *Classroom) SetRights(value string) {
 
 // CreatorRunsNode reports whether the visitor runs a node in the rooms that they create. If not, all nodes are free for
 // others.
-func (d *Dialog) CreatorRunsNode() bool { return d.ws.Storage.Load(storageKeyRunsNode) != "" }
+func (d *Dialog) CreatorRunsNode() bool {
+	if d.runsNode != nil {
+		return *d.runsNode
+	}
+	return d.ws.Storage.Load(storageKeyRunsNode) != ""
+}
 
 // SetCreatorRunsNode stores whether the visitor runs a node in the rooms that they create.
 func (d *Dialog) SetCreatorRunsNode(on bool) {
+	d.runsNode = &on
+
 	value := ""
 	if on {
 		value = "yes"
@@ -241,7 +258,8 @@ func (d *Dialog) JoinRoom(wantsNode bool) {
 func (c *Classroom) JoinAsNewMember() {
 	r := c.Room()
 	live.StoreToken(c.ws.Storage, r.ID, "")
-	c.switchToRoom(live.New(c.ws.Player, c.ws.Storage, r.ID))
+	c.holdUnsavedKey(r)
+	c.switchToRoom(c.newRoom(r.ID))
 }
 
 // CreateAnotherRoom leaves the room, and opens the dialog that creates a new one.

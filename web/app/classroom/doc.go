@@ -5,6 +5,7 @@
 //	address.go       the addresses of rooms
 //	room.go          the mode; entering and leaving
 //	dialog.go        creating, joining and managing a room
+//	keys.go          owner keys that the browser could not store
 //	nodetab.go       opening a node in a new tab; that tab's title and icon
 //	personal.go      undo, editing and the past in one person's tabs
 //	local.go         restoring the run of a local room that ended with its last tab

@@ -35,6 +35,12 @@ func newNotices(p *page.Page) (list []Notice) {
 		list = append(list, Notice{Kind: "wrong", AriaRole: "status", Text: text})
 	}
 
+	for _, warning := range p.Player.Unsaved.Warnings {
+		list = append(list, Notice{
+			Kind: "wrong", AriaRole: "alert", Text: warning, CanClose: true, Close: func() { p.Player.Unsaved.Dismiss(warning) },
+		})
+	}
+
 	for _, s := range p.Player.Sides {
 		if !s.HasRun() {
 			continue

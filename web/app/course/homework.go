@@ -60,7 +60,9 @@ func (h *Homework) Record(i int, answer problem.Answer) {
 	for _, a := range h.Answers {
 		fields = append(fields, strconv.FormatUint(uint64(a), 10))
 	}
-	h.course.ws.Storage.Store(homeworkAnswersPrefix+h.ID(), strings.Join(fields, " "))
+	if ws := h.course.ws; !ws.Storage.Store(homeworkAnswersPrefix+h.ID(), strings.Join(fields, " ")) {
+		ws.Player.Unsaved.Report(texts.Get("unsaved.answers"))
+	}
 }
 
 // forget deletes the name and the answers, for the next student at a shared computer.

@@ -42,7 +42,7 @@ func (r *Round) opening() int { return max(0, r.firstMiss()) }
 
 // loadSkills picks up what other tabs have stored. If the browser stores nothing, progress lasts as long as the page.
 func (c *Course) loadSkills() {
-	if text := c.ws.Storage.Load(storageKeySkills); text != "" {
+	if text := c.ws.Storage.Load(storageKeySkills); text != "" && !c.areSkillsUnsaved {
 		c.Skills = skill.Parse(text)
 	}
 }
@@ -83,7 +83,7 @@ func (p *Practice) answerInRound() {
 	if !wasMissed && (r.IsMissed() || r.IsGraded()) { // a miss is stored at once, so that a reload cannot undo it
 		c.loadSkills()
 		c.Skills.Record(r.Case, !r.IsMissed())
-		p.ws.Storage.Store(storageKeySkills, c.Skills.String())
+		c.areSkillsUnsaved = !storeProgress(p.ws, storageKeySkills, c.Skills.String())
 	}
 	if !r.IsGraded() {
 		p.await(nextProblem)
@@ -153,7 +153,7 @@ func (p *Practice) EndRound() {
 	p.ws.Player.Pause()
 	p.Attempt = Attempt{}
 	if !p.Topic.IsSkill {
-		p.ws.Storage.Store(practiceProgressPrefix+p.Topic.Name, progressDone)
+		storeProgress(p.ws, practiceProgressPrefix+p.Topic.Name, progressDone)
 	}
 
 	if p.Topic.Name == lesson.CoreParts[len(lesson.CoreParts)-1] {

@@ -69,7 +69,11 @@ func (r *Room) RecordResult(result Result) {
 	default:
 		old.RightAnswer = result.RightAnswer
 	}
-	r.storage.Store(resultsStorageKey, r.ID+"\n"+r.Results.encode())
+
+	r.AreResultsUnsaved = !r.storage.Store(resultsStorageKey, r.ID+"\n"+r.Results.encode())
+	if r.AreResultsUnsaved {
+		r.player.Unsaved.Report(texts.Get("unsaved.results"))
+	}
 }
 
 // encode writes a line for each question, with tabs between its fields. Names and texts have no control characters.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"parley/web/app/player"
+	"parley/web/texts"
 )
 
 // The storage keys for tokens. A token lets a tab rejoin a room as the same member. The two lists outlive the tab,
@@ -27,28 +28,47 @@ func StoreToken(storage player.Storage, roomID, token string) {
 }
 
 // StoreOwnerKey stores the key of a room that the visitor owns. If the key is new, the visitor's earlier token for that
-// room is forgotten.
-func StoreOwnerKey(storage player.Storage, roomID, ownerKey string) {
+// room is forgotten. It reports whether the key was stored.
+func StoreOwnerKey(storage player.Storage, roomID, ownerKey string) bool {
 	if findToken(storage, ownerKeyList, roomID) != ownerKey {
 		storage.Store(tabTokenPrefix+roomID, "")
 		removeToken(storage, memberTokenList, roomID, findToken(storage, memberTokenList, roomID))
 	}
-	addToken(storage, ownerKeyList, roomID, ownerKey)
+	return addToken(storage, ownerKeyList, roomID, ownerKey)
 }
 
 // OfferOwnerKey remembers a key from an owner link until the relay has checked it. The link may be outdated or forged, so
-// it must not replace a token or key that still works.
-func OfferOwnerKey(storage player.Storage, roomID, ownerKey string) {
-	if findToken(storage, ownerKeyList, roomID) != ownerKey {
-		storage.Store(offeredKeyPrefix+roomID, ownerKey)
+// it must not replace a token or key that still works. If it reports false, the caller has to use [Room.OfferKey].
+func OfferOwnerKey(storage player.Storage, roomID, ownerKey string) bool {
+	return findToken(storage, ownerKeyList, roomID) == ownerKey || storage.Store(offeredKeyPrefix+roomID, ownerKey)
+}
+
+// OfferKey makes the tab join with a key from an owner link, which the relay has not checked yet.
+func (r *Room) OfferKey(ownerKey string) {
+	r.Token, r.OwnerKey, r.credential = "", ownerKey, offeredKey
+}
+
+// AdoptUnsavedKey gives the tab a valid key that the browser could not store.
+func (r *Room) AdoptUnsavedKey(ownerKey string) {
+	if r.credential != offeredKey {
+		r.OwnerKey, r.IsKeyUnsaved = ownerKey, true
 	}
 }
 
-// addToken puts a token at the beginning of a list, and removes an older one for that room.
-func addToken(storage player.Storage, list, roomID, token string) {
+// noteKeyStored records whether a new key was stored, and warns the owner if not.
+func (r *Room) noteKeyStored(ok bool) {
+	r.IsKeyUnsaved = !ok
+	if !ok {
+		r.player.Unsaved.Report(texts.Get("unsaved.owner-key"))
+	}
+}
+
+// addToken puts a token at the beginning of a list, and removes an older one for that room. It reports whether the list
+// was stored.
+func addToken(storage player.Storage, list, roomID, token string) bool {
 	removeToken(storage, list, roomID, findToken(storage, list, roomID))
 	fields := append([]string{roomID, token}, strings.Fields(storage.Load(list))...)
-	storage.Store(list, strings.Join(fields[:min(len(fields), 2*roomsMax)], " "))
+	return storage.Store(list, strings.Join(fields[:min(len(fields), 2*roomsMax)], " "))
 }
 
 // findToken returns the token that a list has for a room, "" if it has none.

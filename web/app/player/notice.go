@@ -38,6 +38,7 @@ const (
 // Notices are the notices that are shown, and the latest announcement for a screen reader.
 type Notices struct {
 	List         []Notice
+	Unsaved      Unsaved
 	Announcement string
 	OnFail       func(text string) // is called with the text of each NoticeError; may be nil
 }

@@ -10,8 +10,12 @@ import (
 
 type storage map[string]string
 
-func (s storage) Store(key, value string) { s[key] = value }
-func (s storage) Load(key string) string  { return s[key] }
+func (s storage) Store(key, value string) bool {
+	s[key] = value
+	return true
+}
+
+func (s storage) Load(key string) string { return s[key] }
 
 func TestARecordingCountsOnlyWhileItIsUnchanged(t *testing.T) {
 	s, b := newShare()

@@ -26,7 +26,7 @@ func (b *browser) Send(frame.Frame) uint32              { b.requests++; return b
 func (b *browser) Site() string                         { return "https://parley.example" }
 func (b *browser) Server() string                       { return b.Site() }
 func (b *browser) FetchSites(done func([]string, bool)) { done(nil, true) }
-func (b *browser) Store(_, _ string)                    {}
+func (b *browser) Store(_, _ string) bool               { return true }
 func (b *browser) Load(string) string                   { return "" }
 
 func (b *browser) AskShortLinks(func(bool)) {}

@@ -82,8 +82,8 @@ func renderComponents() (string, error) {
 // noStorage is a storage that keeps nothing.
 type noStorage struct{}
 
-func (noStorage) Store(_, _ string)  {}
-func (noStorage) Load(string) string { return "" }
+func (noStorage) Store(_, _ string) bool { return false }
+func (noStorage) Load(string) string     { return "" }
 
 // makeStatic labels the texts in an element with their keys, adds the static contents, and removes comments, tooltips,
 // indentation and hidden elements.

@@ -84,9 +84,8 @@ func (e *LogEditor) loadHomework() {
 }
 
 func (e *LogEditor) storeHomework(problems []string) {
-	e.ws.Storage.Store(storageKeyOwnProblems, strings.Join(problems, " "))
-	e.loadHomework()
-	if !slices.Equal(e.homework, problems) {
+	if !e.ws.Storage.Store(storageKeyOwnProblems, strings.Join(problems, " ")) {
 		e.Refusal = texts.Get("initial.homework.no-storage")
 	}
+	e.loadHomework()
 }

@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
@@ -23,6 +24,8 @@ type ScriptEditor struct {
 	ws      *workspace.Workspace
 	script  string // the run that Text belongs to. While that run is open, Text keeps its comments and layout.
 	request uint32 // the latest request for the text of a run
+
+	typed string // what the visitor typed last on this page
 }
 
 // Toggle opens or closes the dialog.
@@ -49,7 +52,7 @@ func (e *ScriptEditor) FollowRun() {
 func (e *ScriptEditor) ShowRun() {
 	script := e.ws.Player.Sides[0].Script
 	e.request = e.check(frame.CheckScript{Text: script}, func(checked frame.ScriptChecked) {
-		e.EarlierText = e.ws.Storage.Load(storageKeyTyped)
+		e.EarlierText = cmp.Or(e.typed, e.ws.Storage.Load(storageKeyTyped))
 		e.Text, e.script, e.IsEdited = checked.Readable, script, false
 	})
 }
@@ -57,13 +60,14 @@ func (e *ScriptEditor) ShowRun() {
 // Edit records what the visitor has typed. The problem stays for reference, but its line may have moved.
 func (e *ScriptEditor) Edit(text string) {
 	e.Text, e.IsEdited, e.ProblemLine = text, true, 0
+	e.typed = text
 	e.ws.Storage.Store(storageKeyTyped, text)
 }
 
 // Restore brings back EarlierText. If the visitor has typed the present text too, the two change places.
 func (e *ScriptEditor) Restore() {
 	earlier := e.EarlierText
-	e.EarlierText = e.ws.Storage.Load(storageKeyTyped)
+	e.EarlierText = cmp.Or(e.typed, e.ws.Storage.Load(storageKeyTyped))
 	e.Problem = ""
 	e.Warnings = nil
 	e.Edit(earlier)

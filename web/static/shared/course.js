@@ -15,7 +15,7 @@ const count = (text, links) => fill(text, links.filter(isDone).length, links.len
 function isShown(name) {
     const records = stored("parley.skills").split(" ");
     return (
-        records.every((record) => /^[\w-]+:(open|halfway|shown)(:\d+){1,2}$/.test(record)) &&
+        records.every((record) => /^[\w-]+:(open|halfway|shown)(:\d+){2}$/.test(record)) &&
         records.some((record) => record.startsWith(`${name}:shown:`))
     );
 }
@@ -23,8 +23,8 @@ function isShown(name) {
 // showProgress marks the links to units, and records a visit to a unit that only needs to be read.
 export function showProgress() {
     const onward = document.querySelector("[data-visits]");
-    if (onward) {
-        store(`parley.${onward.dataset.visits}`, "done");
+    if (onward && !store(`parley.${onward.dataset.visits}`, "done") && !document.getElementById("unsaved")) {
+        onward.before(Object.assign(document.createElement("p"), {id: "unsaved", textContent: onward.dataset.unsaved}));
     }
     for (const link of document.querySelectorAll("[data-unit]")) {
         const state = link.querySelector(".state");

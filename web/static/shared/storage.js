@@ -1,27 +1,30 @@
-// What the visitor's browser keeps. Its storage may be forbidden or full, which is no error. The window's name then holds
-// the values, because it lasts from page to page until the tab is closed.
+// What the visitor's browser keeps. Its storage may be forbidden or full. As in Go (web/app/player/storage.go), a value
+// that it refuses is kept nowhere else, and a page that could not keep something of value says so.
 
-// stored returns what is stored under a key, or "".
+/**
+ * stored returns what is stored under a key, or "".
+ * @param {string} key
+ * @returns {string}
+ */
 export function stored(key) {
-    const refused = new URLSearchParams(window.name).get(key); // a full storage may still have an older value
     try {
-        return refused ?? localStorage.getItem(key) ?? "";
+        return localStorage.getItem(key) ?? "";
     } catch {
         return "";
     }
 }
 
-// store stores a value under a key.
+/**
+ * store stores a value under a key, and reports whether that worked.
+ * @param {string} key
+ * @param {string} value
+ * @returns {boolean}
+ */
 export function store(key, value) {
-    const refused = new URLSearchParams(window.name);
     try {
         localStorage.setItem(key, value);
-        if (!refused.has(key)) {
-            return; // the name may be somebody else's
-        }
-        refused.delete(key);
+        return true;
     } catch {
-        refused.set(key, value);
+        return false;
     }
-    window.name = refused.toString();
 }

@@ -43,6 +43,8 @@ type Rooms struct {
 	IsCodeEnlarged             bool            // code and QR code fill the window
 	EnlargeLabel               string
 	OwnerLink                  string          // "" unless it has to be copied by hand
+	KeepOwnerLink              widget.Button   // offers the owner link if the browser could not store its key; else it has no label
+	Lifetime                   string          // when the room ends
 	SeatChoices                []widget.Choice // seats to choose from when joining
 	Seats                      []SeatRow
 	Members                    []MemberRow
@@ -87,6 +89,9 @@ func NewRooms(p *page.Page) Rooms {
 			roomButton("watch", "", func() { p.Classroom.Dialog.JoinRoom(false) }))
 	case "results":
 		c.Description = texts.Get("results.says")
+		if r.AreResultsUnsaved {
+			c.Description = texts.Get("results.says-unsaved")
+		}
 		c.Buttons = append(c.Buttons,
 			roomButton("save-results", "main", p.Classroom.SaveResults),
 			roomButton("back", "", func() { dialog.ShowsResults = false }))
@@ -273,6 +278,9 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 				button.Label = texts.Get("room.owners-link.hide")
 				button.Do = func() { p.Classroom.Dialog.ShowsOwnerLink = false }
 			}
+			if r.IsKeyUnsaved && !c.IsCodeEnlarged {
+				c.KeepOwnerLink = button
+			}
 			c.Buttons = append(c.Buttons, button)
 		}
 		c.Buttons = append(c.Buttons, confirmingButton(p, "end", "end", func() { r.SendRequest(frame.Conduct{Verb: frame.End}) }))
@@ -328,6 +336,7 @@ func algorithmGroup(p *page.Page) widget.ChoiceGroup {
 // fillInvitation shows how others join: by a short code or a QR code, at an address that phones reach.
 func (c *Rooms) fillInvitation(p *page.Page, r *live.Room) {
 	c.Link = p.Classroom.RoomAddress()
+	c.Lifetime = describeLifetime(int(r.Status.RetentionSeconds))
 	c.CopyLabel = copyLabel(p.Classroom.Dialog.CopiedAddress == c.Link)
 	if why := p.Share.WhyUnreachable(); why != "" {
 		if r.IsOwner() { // only an owner can fix that
@@ -349,6 +358,18 @@ func (c *Rooms) fillInvitation(p *page.Page, r *live.Room) {
 	if c.IsCodeEnlarged {
 		c.EnlargeLabel = texts.Get("room.small")
 	}
+}
+
+// describeLifetime says that a room ends after it has been empty for some seconds, in the largest unit that is exact.
+func describeLifetime(seconds int) string {
+	const minute, hour = 60, 60 * 60
+	switch {
+	case seconds%hour == 0:
+		return texts.Count("room.ends.hours", seconds/hour)
+	case seconds%minute == 0:
+		return texts.Count("room.ends.minutes", seconds/minute)
+	}
+	return texts.Count("room.ends.seconds", seconds)
 }
 
 // JoinAddressAndCode returns the address and the code that people type to join. The code is split for easier reading.

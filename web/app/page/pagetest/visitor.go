@@ -79,8 +79,19 @@ func (e *engine) Stop() { e.To, e.From, e.Runner, e.Tester = nil, nil, nil, nil 
 // Storage plays the part of the browser's storage.
 type Storage map[string]string
 
-func (s Storage) Store(key, value string) { s[key] = value }
-func (s Storage) Load(key string) string  { return s[key] }
+// Refuses is a key of a Storage. If it has a value, nothing more can be stored.
+const Refuses = "refuses"
+
+// Store stores a value, unless the storage [Refuses].
+func (s Storage) Store(key, value string) bool {
+	if s[Refuses] != "" {
+		return false
+	}
+	s[key] = value
+	return true
+}
+
+func (s Storage) Load(key string) string { return s[key] }
 
 // NewVisitor returns a page that was just loaded with a storage. Its workers have not started yet; one of them is for
 // searches.
