@@ -85,7 +85,7 @@ func fetchPatiently(t *testing.T, method, url, body string) (*http.Response, str
 // crashLink returns the link of a short run.
 func crashLink(t *testing.T) string {
 	t.Helper()
-	script, err := scenario.Parse("title A crash\nnodes 3\nseed 7\nat 300ms crash n1\n")
+	script, err := scenario.ParseCanonical("title A crash\nnodes 3\nseed 7\nat 300ms crash n1\n")
 	if err != nil {
 		t.Fatal(err)
 	}

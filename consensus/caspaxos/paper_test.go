@@ -7,10 +7,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/internal/threshold"
 )
 
@@ -56,7 +56,7 @@ func (r run) outcomes() string {
 }
 
 func (r run) isSafe() bool {
-	verdict := linearizability.CheckTrace(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup())
+	verdict := tracetest.CheckLinearizability(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup())
 	violated := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Violation })
 	return len(verdict.Anomalies) == 0 && verdict.UnknownReason == "" && !violated
 }

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -53,7 +54,7 @@ func TestSampledAnAbandonedRequestAffectsNoOther(t *testing.T) {
 			for i := range events {
 				switch e := &events[i]; {
 				case e.Kind == trace.Violation && !a.Protocol.Invariants[e.Invariant()].NotGuaranteed:
-					t.Error(trace.Print(e, a.Protocol, nil))
+					t.Error(tracetest.Print(e, a.Protocol, nil))
 				case e.Kind == trace.GiveUp:
 					abandoned++
 					if q := l.requests[requestID{e.Node, e.Seq()}]; q != nil && q.results != nil {
@@ -62,7 +63,7 @@ func TestSampledAnAbandonedRequestAffectsNoOther(t *testing.T) {
 				case e.Kind == trace.Response && !l.hasEnded():
 					answered++
 					if q := l.requests[requestID{e.Node, e.Seq()}]; q == nil || !slices.Contains(q.results, w.Text(e.TextID())) {
-						t.Errorf("no node sent this response: %s", trace.Print(e, a.Protocol, nil))
+						t.Errorf("no node sent this response: %s", tracetest.Print(e, a.Protocol, nil))
 					}
 				}
 			}

@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/threshold"
 	"parley/internal/tier"
@@ -368,14 +369,14 @@ func (n *naiveAccount) observe(e *trace.Event) error {
 	case trace.Account:
 		w := n.writes[requestID{e.Peer, e.Seq()}]
 		if w.fate != e.FormerFate() || w.fate == trace.FateLost || !slices.Contains(n.possibleFates(w), e.Fate()) {
-			return fmt.Errorf("%s, but it was %v and should be %v", trace.Print(e, n.Protocol(), nil), w.fate, n.possibleFates(w))
+			return fmt.Errorf("%s, but it was %v and should be %v", tracetest.Print(e, n.Protocol(), nil), w.fate, n.possibleFates(w))
 		}
 		w.fate = e.Fate()
 		n.reportCount++
 	case trace.Violation:
 		n.hasForked = true
 		if v := n.Protocol().Invariants[e.Invariant()]; v.Kind == spec.Durability && !v.NotGuaranteed {
-			return fmt.Errorf("a loss has no cause: %s", trace.Print(e, n.Protocol(), nil))
+			return fmt.Errorf("a loss has no cause: %s", tracetest.Print(e, n.Protocol(), nil))
 		}
 	case trace.Entry, trace.Register:
 		if w := n.writes[requestID{e.Peer, e.Seq()}]; e.Kind == trace.Entry || e.IsAcceptance() {
@@ -385,7 +386,7 @@ func (n *naiveAccount) observe(e *trace.Event) error {
 			}
 			node.stamps[w.key] = append(node.stamps[w.key], e.Term)
 			if w.fate == trace.FateLost && !w.wasSkipped && !(w.wasHinted && node.wasWiped) {
-				return fmt.Errorf("a lost write is back: %s", trace.Print(e, n.Protocol(), nil))
+				return fmt.Errorf("a lost write is back: %s", tracetest.Print(e, n.Protocol(), nil))
 			}
 		}
 	default:

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -95,7 +96,7 @@ func TestRedisServesGETAsARead(t *testing.T) {
 			if e.Kind == trace.Response {
 				response = w.Text(e.TextID())
 			} else if e.Kind == trace.Account || e.Kind == trace.Entry && e.Peer == consensus.Client(1) {
-				t.Errorf("%s: %s", lines, trace.Print(&e, w.Protocol(), nil))
+				t.Errorf("%s: %s", lines, tracetest.Print(&e, w.Protocol(), nil))
 			}
 		}
 		history.CheckPending()

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 )
 
@@ -78,7 +79,7 @@ func (c cluster) run(d consensus.Duration) []trace.Event {
 	_, events := c.Drain()
 	for i := range events {
 		if e := &events[i]; e.Kind == trace.Violation && !c.Protocol().Invariants[e.Invariant()].NotGuaranteed {
-			c.fatalf("%s", trace.Print(e, c.Protocol(), nil))
+			c.fatalf("%s", tracetest.Print(e, c.Protocol(), nil))
 		} else if e.Kind == trace.Crash && e.Exit() == trace.ExitStopped && c.Protocol().Liveness.ExitTimeout != "" {
 			events = slices.Clone(events) // The action overwrites the World's slice.
 			c.act("restart n%d", e.Node)

@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -89,7 +90,7 @@ func TestSampledARestartKeepsPromises(t *testing.T) {
 			_, events := w.Drain()
 			for i := range events {
 				if e := &events[i]; e.Kind == trace.Violation && !a.Protocol.Invariants[e.Sub].NotGuaranteed {
-					t.Error(trace.Print(e, a.Protocol, nil))
+					t.Error(tracetest.Print(e, a.Protocol, nil))
 				}
 			}
 		})

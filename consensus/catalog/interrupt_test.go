@@ -9,9 +9,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/threshold"
 	"parley/internal/tier"
@@ -425,7 +425,7 @@ func (c *interruptedCluster) checkResponses() (isDecided bool) {
 	}) {
 		return true // It promises no order, and explaining its many anomalies would take most of the test's time.
 	}
-	verdict := linearizability.CheckTrace(c.events, c.Protocol(), c.MachineType(), c.Text, c.Setup())
+	verdict := tracetest.CheckLinearizability(c.events, c.Protocol(), c.MachineType(), c.Text, c.Setup())
 	for _, a := range verdict.Anomalies {
 		if !a.IsAllowed {
 			c.fatalf("%+v", a)

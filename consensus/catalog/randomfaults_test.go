@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/internal/tier"
 )
 
@@ -98,7 +99,7 @@ func TestSampledMachinesUnderRandomFaults(t *testing.T) {
 						seen.Observe(e, w)
 						fence.check(t, e)
 						if e.Kind == trace.Violation {
-							fail("%s", trace.Print(e, w.Protocol(), nil))
+							fail("%s", tracetest.Print(e, w.Protocol(), nil))
 						}
 					}
 					for _, o := range seen.Ops() {
@@ -180,9 +181,9 @@ func (f *fences) check(t *testing.T, e *trace.Event) {
 	}
 	switch old := e.A < f.largest[e.ID]; {
 	case old != (e.Sub == trace.ServedRefused) && f.fenced:
-		t.Fatalf("a fenced service has seen token %d: %s", f.largest[e.ID], trace.Print(e, nil, nil))
+		t.Fatalf("a fenced service has seen token %d: %s", f.largest[e.ID], tracetest.Print(e, nil, nil))
 	case old && e.Sub == trace.ServedAccepted || e.Sub == trace.ServedRefused && !f.fenced:
-		t.Fatalf("an open service has seen token %d: %s", f.largest[e.ID], trace.Print(e, nil, nil))
+		t.Fatalf("an open service has seen token %d: %s", f.largest[e.ID], tracetest.Print(e, nil, nil))
 	}
 	if f.largest == nil {
 		f.largest = map[uint32]uint32{}

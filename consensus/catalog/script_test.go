@@ -21,7 +21,7 @@ func TestOptionLinesOverrideAPreset(t *testing.T) {
 			t.Errorf("%v lacks %v", s.Setup.Options, want)
 		}
 	}
-	if _, err := scenario.Parse("preset etcd"); err == nil {
+	if _, err := scenario.ParseCanonical("preset etcd"); err == nil {
 		t.Error("without a catalog, the preset is silently ignored")
 	}
 }
@@ -72,7 +72,7 @@ func TestChoicesAreReadAndPrintedByName(t *testing.T) {
 				if text := s.StringFor(known); strings.Count(text, line) != 2 {
 					t.Errorf("want %q twice in:\n%s", line, text)
 				}
-				s, err = scenario.Parse(s.String())
+				s, err = scenario.ParseCanonical(s.String())
 				if err != nil || s.Setup.Options[0].Value != c.Value || s.Actions[0].Value != c.Value {
 					t.Errorf("%q: canonical form = %v, %v; want the value %d", line, s, err, c.Value)
 				}

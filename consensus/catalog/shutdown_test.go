@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 )
 
 func TestOnlyAlgorithmsThatHandleSignalsGetThem(t *testing.T) {
@@ -71,7 +72,7 @@ func checkShutdown(t *testing.T, script string, want trace.Exit) {
 		case e.Kind == trace.Crash:
 			exits = append(exits, e.Exit())
 		case e.Kind == trace.WriteLost, e.Kind == trace.Refused, e.Kind == trace.Violation && !w.Protocol().Invariants[e.Sub].NotGuaranteed:
-			t.Errorf("%q: %s", script, trace.Print(&e, w.Protocol(), nil))
+			t.Errorf("%q: %s", script, tracetest.Print(&e, w.Protocol(), nil))
 		}
 	}
 	if len(exits) != 1 || exits[0] != want || !w.Up(s.Actions[0].Node) {

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 )
 
@@ -217,7 +218,7 @@ func TestViolationsAreReportedOnce(t *testing.T) {
 	}
 	d := c.Clone()
 	for i := range again[6:] {
-		d.Observe(&again[6+i], func(v trace.Event) { t.Errorf("again: %s", trace.Print(&v, &protocol, nil)) })
+		d.Observe(&again[6+i], func(v trace.Event) { t.Errorf("again: %s", tracetest.Print(&v, &protocol, nil)) })
 	}
 	for _, id := range []spec.InvariantKind{spec.ElectionSafety, spec.LeaderAppendOnly, spec.LogMatching, spec.StateMachineSafety} {
 		if count[id] != 1 {
@@ -261,7 +262,7 @@ func TestOnlyWhatAProtocolGuaranteesIsChecked(t *testing.T) {
 // A long run allocates memory only for its logs, and a checkpoint is cheap.
 func TestObserveAllocatesLittle(t *testing.T) {
 	c := check.New(&protocol, nodes)
-	out := func(v trace.Event) { t.Fatal(trace.Print(&v, &protocol, nil)) }
+	out := func(v trace.Event) { t.Fatal(tracetest.Print(&v, &protocol, nil)) }
 	i := uint32(0)
 	see := func(e trace.Event) { c.Observe(&e, out) }
 	for _, e := range elected(1, 2) {

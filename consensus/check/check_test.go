@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/proptest"
 
@@ -154,7 +155,7 @@ func TestCheckerAgreesWithTheOracle(t *testing.T) {
 			for _, id := range ids {
 				if broken[id] != o.broken[id] {
 					for _, e := range story[:i+1] {
-						t.Log(trace.Print(&e, &protocol, nil))
+						t.Log(tracetest.Print(&e, &protocol, nil))
 					}
 					t.Fatalf("%s: the checker says %d, the oracle %d", id, broken[id], o.broken[id])
 				}
@@ -200,7 +201,7 @@ func TestCheckerAgreesWithTheOracleInCorners(t *testing.T) {
 			c.Observe(&e, func(v trace.Event) { broken[invariantOf(&v)] = len(told) })
 			if !maps.Equal(broken, o.broken) {
 				for _, e := range told {
-					t.Log(trace.Print(&e, &protocol, nil))
+					t.Log(tracetest.Print(&e, &protocol, nil))
 				}
 				t.Fatalf("seed %d: the checker says %v, the oracle %v", seed, broken, o.broken)
 			}

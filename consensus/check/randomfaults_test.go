@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -126,7 +127,7 @@ func TestSampledRaftHoldsUnderRandomFaults(t *testing.T) {
 		found, entries := violations(t, s)
 		applied += entries
 		for i := range found {
-			t.Errorf("seed %d: %s", seed, trace.Print(&found[i], p, nil))
+			t.Errorf("seed %d: %s", seed, tracetest.Print(&found[i], p, nil))
 		}
 		if len(found) > 0 {
 			t.Fatalf("the script:\n%s", s)

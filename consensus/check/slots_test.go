@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 )
 
@@ -290,7 +291,7 @@ func TestPaxosHoldsUnderRandomFaults(t *testing.T) {
 			slotRun(t, alg, s, check.NewSlots(p, s.Setup.Nodes, s.Setup.Settings(p)), func(e *trace.Event) {
 				switch e.Kind {
 				case trace.Violation:
-					t.Errorf("%s, seed %d: %s", p.Name, seed, trace.Print(e, p, nil))
+					t.Errorf("%s, seed %d: %s", p.Name, seed, tracetest.Print(e, p, nil))
 				case trace.Apply:
 					chosen++
 				}

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/internal/tier"
 )
 
@@ -110,7 +111,7 @@ func TestFaults(t *testing.T) {
 				clients.Observe(e, w)
 				switch {
 				case e.Kind == trace.Violation:
-					fail("%s", trace.Print(e, w.Protocol(), nil))
+					fail("%s", tracetest.Print(e, w.Protocol(), nil))
 				case e.Kind == trace.Response && e.T > calm:
 					late++
 				}

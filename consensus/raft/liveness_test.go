@@ -78,7 +78,7 @@ func TestTransfersSucceedUnderRandomActivity(t *testing.T) {
 	succeeded := uint64(0)
 	for seed := range seeds {
 		text := busyRun(seed)
-		s, err := scenario.Parse(text)
+		s, err := scenario.ParseCanonical(text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -131,7 +132,7 @@ func (s *faultyRun) run(t *testing.T, observe func(*trace.Event)) {
 			clients.Observe(e, w)
 			observe(e)
 			if e.Kind == trace.Violation {
-				t.Fatalf("%s\nThe script:\n%s", trace.Print(e, w.Protocol(), nil), s.String())
+				t.Fatalf("%s\nThe script:\n%s", tracetest.Print(e, w.Protocol(), nil), s.String())
 			}
 		}
 	}

@@ -41,6 +41,8 @@ type page struct {
 	room frame.Room
 	dids int
 	code uint32
+
+	isConnected bool // as the tab last reported it
 }
 
 func (p *page) Connect(socket uint32, _ string) {
@@ -96,6 +98,7 @@ func (p *page) shown(f frame.Frame, _ []byte) {
 		}
 	case frame.ConnStatus:
 		p.code = f.CloseCode
+		p.isConnected = f.State == frame.Connected
 	}
 }
 
@@ -325,7 +328,7 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 	ada.tab.SendCommand(1, frame.Conduct{Verb: frame.Play})
 	peer := vic.peer
 	a.until(5 * Minute)
-	if vic.peer != peer || ada.peer != 1 || !vic.tab.IsJoined() {
+	if vic.peer != peer || ada.peer != 1 || !vic.isConnected {
 		t.Errorf("the connections are %d and %d, they were 1 and %d", ada.peer, vic.peer, peer)
 	}
 	vic.dead = true
@@ -344,7 +347,7 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 		t.Error("it is not missed after more than a minute")
 	}
 	a.until(Minute)
-	if vic.peer == peer || !here() || !vic.tab.IsJoined() {
+	if vic.peer == peer || !here() || !vic.isConnected {
 		t.Errorf("it does not come back: it has connection %d, as before %d", vic.peer, peer)
 	}
 	ada.tab.SendCommand(2, frame.Conduct{Verb: frame.Pause})

@@ -129,9 +129,6 @@ func (t *Tab) Leave() {
 // InRoom reports whether the tab is in a room or tries to connect to one.
 func (t *Tab) InRoom() bool { return t.connState != connOutOfRoom }
 
-// IsJoined reports whether the tab is connected to its room.
-func (t *Tab) IsJoined() bool { return t.connState == connJoined }
-
 // Events returns the number of events that the tab has, and their digest.
 func (t *Tab) Events() (int, trace.Digest) { return int(t.position.eventCount), t.position.digest }
 

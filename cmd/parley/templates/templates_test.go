@@ -196,7 +196,7 @@ func TestExtendedEngines(t *testing.T) {
 	t.Run("a panic in Rust names its place", func(t *testing.T) {
 		var out consensus.Effects
 		disk := []byte(`{"state":{"lastIncludedIndex":1,"snapshot":"no"}}` + "\n")
-		config := must(catalog.Config(must(scenario.Parse("")).Setup))
+		config := must(catalog.Config(must(scenario.ParseCanonical("")).Setup))
 		engine := rustRaft.New(consensus.Config{ID: 1, Nodes: consensus.FirstNodes(1), Machine: config.Machine.New(), Info: config.Machine.Info})
 		engine.Step(&consensus.Input{Kind: consensus.InputStart, Disk: disk}, &out)
 		if text := phrase.English(out.Failure.Text); !strings.Contains(text, "src/glue.rs:") || !strings.Contains(text, "no snapshot") {

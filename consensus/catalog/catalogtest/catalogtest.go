@@ -49,7 +49,7 @@ func ChangedModelLinks() map[string]string {
 		"rule":     "off gone\n",
 		"actions":  "at 100ms option gone 1\nat 100ms off gone\nat 200ms drop next Gone n1 > n2\nat 300ms operator: gone n1\n",
 	} {
-		script, err := scenario.Parse("engine kafka\n" + lines + "at 700ms crash n2\n")
+		script, err := scenario.ParseCanonical("engine kafka\n" + lines + "at 700ms crash n2\n")
 		if err != nil {
 			panic(err)
 		}

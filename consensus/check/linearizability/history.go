@@ -259,17 +259,3 @@ func InitialHistory(s *scenario.Setup) (history []Event) {
 	})
 	return history
 }
-
-// CheckTrace checks the whole trace of a run with the setup s. text looks up its texts.
-func CheckTrace(events []trace.Event, p *spec.Protocol, m consensus.MachineType, text func(uint32) string, s *scenario.Setup) Verdict {
-	filter := NewFilter(p, s)
-	c := New(m)
-	c.Add(InitialHistory(s)...)
-	for i := range events {
-		if e, ok := filter.Next(&events[i], uint32(i), p, text); ok {
-			c.Add(e)
-		}
-	}
-	c.CheckPending()
-	return c.Verdict
-}

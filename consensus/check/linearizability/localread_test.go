@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/machine/kv"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/consensus/systems/zab"
 )
@@ -93,7 +93,7 @@ func TestLocalReads(t *testing.T) {
 	}
 	for _, c := range tests {
 		events, text := traceOf(strings.Split(strings.TrimSuffix(c.steps, ", "), ", "))
-		verdict := linearizability.CheckTrace(events, protocol, kv.Type(), text, &scenario.Setup{})
+		verdict := tracetest.CheckLinearizability(events, protocol, kv.Type(), text, &scenario.Setup{})
 		got := verdict.UnknownReason
 		for _, a := range verdict.Anomalies {
 			if a.IsViolation() {

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/machine/builtin"
 	"parley/consensus/machine/kv"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace/tracetest"
 )
 
 // Each command is repeated with new names until the machine must be full, and then with arguments that are too long.
@@ -85,7 +86,7 @@ func TestLateAppliesNeedNoSearch(t *testing.T) {
 	}
 	w.RunUntil(script.Duration, 0)
 	_, events := w.Drain()
-	if v := linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()); len(v.Anomalies) > 0 || v.UnknownReason != "" {
+	if v := tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()); len(v.Anomalies) > 0 || v.UnknownReason != "" {
 		t.Errorf("the verdict is %+v", v)
 	}
 }

@@ -10,9 +10,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 )
 
 // playProposals is playScript for single-decree Paxos, with lines that are separated by semicolons.
@@ -43,7 +43,7 @@ func playScript(t *testing.T, text string, replacements ...string) (responses, w
 			responses = append(responses, textOf(e.TextID()))
 		}
 	}
-	for _, a := range linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), textOf, w.Setup()).Violations() {
+	for _, a := range tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), textOf, w.Setup()).Violations() {
 		wrong = append(wrong, textOf(events[a.ResponseEvent].TextID()))
 	}
 	return responses, wrong

@@ -133,9 +133,6 @@ func newFuzzer(setup scenario.Setup, seed uint64) (*Fuzzer, error) {
 	return s, nil
 }
 
-// CoveredPairs returns how many different pairs of rules have fired one after the other on a node, in all runs so far.
-func (s *Fuzzer) CoveredPairs() int { return len(s.coveredPairs) }
-
 // Next tries another run. If a guarantee breaks in it, it returns the run, its order of events, or both.
 func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	// A walk has neither time nor clients that wait for responses, so it cannot show a stall.

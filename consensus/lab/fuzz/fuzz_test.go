@@ -77,10 +77,10 @@ func TestSampledRulesSuffice(t *testing.T) {
 			if h.Best != nil {
 				t.Errorf("%s broke:\n%s", h.Best.Failure, h.Best.Script.String())
 			}
-			if pairs := h.CoveredPairs(); pairs < 50 || pairs < 100 && !p.HasFixedTiers() { // Each tier fires only its own rules.
-				t.Errorf("only %d pairs of rules followed each other", h.CoveredPairs())
+			if pairs := len(h.coveredPairs); pairs < 50 || pairs < 100 && !p.HasFixedTiers() { // Each tier fires only its own rules.
+				t.Errorf("only %d pairs of rules followed each other", len(h.coveredPairs))
 			}
-			t.Logf("%d runs with %d events, %d pairs of rules", h.RunCount, h.EventCount, h.CoveredPairs())
+			t.Logf("%d runs with %d events, %d pairs of rules", h.RunCount, h.EventCount, len(h.coveredPairs))
 		})
 	}
 }

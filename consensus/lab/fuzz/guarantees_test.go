@@ -6,8 +6,8 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/catalogtest"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -42,7 +42,7 @@ func TestOnlyDeclaredAnomaliesOccur(t *testing.T) {
 				}
 				w.RunUntil(script.Duration, runEventsMax)
 				_, events := w.Drain()
-				verdict := linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup())
+				verdict := tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), w.Text, w.Setup())
 				for _, a := range verdict.Anomalies {
 					if allowed[a.Kind]++; !a.IsAllowed {
 						t.Fatalf("seed %d: %+v\n%s", seed, a, script.String())

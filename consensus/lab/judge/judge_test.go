@@ -112,7 +112,7 @@ type finding struct {
 func (want finding) check(t *testing.T, setup scenario.Setup) suite.Bug {
 	t.Helper()
 	f := firstBug(t, setup, want.test)
-	if actions := len(must(scenario.Parse(f.Script)).Actions); !strings.HasPrefix(f.Key, want.key) || actions > want.actions {
+	if actions := len(must(scenario.ParseCanonical(f.Script)).Actions); !strings.HasPrefix(f.Key, want.key) || actions > want.actions {
 		t.Errorf("got %s with %d actions, want %+v\n%s", f.Key, actions, want, told(f))
 	}
 	return f

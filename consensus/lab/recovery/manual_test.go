@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -76,7 +77,7 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 			switch e := &events[i]; {
 			case e.Kind == trace.Violation && (w.Protocol().IsSafe() || m.isAppointed()) && !w.Protocol().Invariants[e.Invariant()].NotGuaranteed,
 				e.Kind == trace.Deliver && st.Flight(e.ID).Held:
-				t.Errorf("unexpected event: %s", trace.Print(e, w.Protocol(), nil))
+				t.Errorf("unexpected event: %s", tracetest.Print(e, w.Protocol(), nil))
 			case e.Kind == trace.Crash && e.Exit() == trace.ExitStopped && w.Protocol().Liveness.ExitTimeout != "":
 				exited.Add(e.Node)
 			case e.Kind == trace.Response && st.Manual:

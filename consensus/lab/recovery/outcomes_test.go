@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 )
 
@@ -59,7 +59,7 @@ func TestOutcomesCountNotAcknowledgments(t *testing.T) {
 				}
 			}
 			var anomalies []spec.AnomalyKind
-			for _, a := range linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies {
+			for _, a := range tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies {
 				anomalies = append(anomalies, a.Kind)
 			}
 			if v := m.Probe(); !slices.Equal(anomalies, c.anomalies) || v.Outcome != c.want || !strings.Contains(v.String(), c.why) {

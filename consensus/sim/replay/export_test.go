@@ -3,8 +3,12 @@ package replay
 import (
 	"slices"
 
+	"parley/consensus/sim/scenario"
 	"parley/internal/wire"
 )
+
+// ReadText is ReadTextFor without a catalog, for the canonical text of recordings whose engines need not exist.
+func ReadText(text string) (Recording, bool, error) { return readText(text, scenario.ParseCanonical) }
 
 // Binary is the binary form, for tests outside.
 func Binary(r *Recording) (head, body, noise []byte) { return r.encodeBinary() }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestALinkKeepsTheNamesOfClients(t *testing.T) {
-	script, err := scenario.Parse("clients 2\nnames Alice 小明")
+	script, err := scenario.ParseCanonical("clients 2\nnames Alice 小明")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -20,7 +20,7 @@ func TestALinkKeepsTheNamesOfClients(t *testing.T) {
 		t.Errorf("the link has the names %q: %v", read.Script.Setup.ClientNames, err)
 	}
 	for _, line := range []string{"names", "names Bob Bob", "names N1"} {
-		if _, err := scenario.Parse(line); err == nil {
+		if _, err := scenario.ParseCanonical(line); err == nil {
 			t.Errorf("%q is accepted", line)
 		}
 	}

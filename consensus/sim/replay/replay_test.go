@@ -126,7 +126,7 @@ func TestTheFormsDoNotChange(t *testing.T) {
 			t.Errorf("%s: %v\n%s", code, err, got.Text())
 		}
 	}
-	if s, err := scenario.Parse(r.Script.String()); err != nil || !reflect.DeepEqual(s, r.Script) {
+	if s, err := scenario.ParseCanonical(r.Script.String()); err != nil || !reflect.DeepEqual(s, r.Script) {
 		t.Errorf("%v", err)
 	}
 }

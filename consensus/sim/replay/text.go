@@ -57,18 +57,14 @@ func (r *Recording) formatText(p *spec.Protocol, formatScript func(scenario.Scri
 	return string(b)
 }
 
-// ReadText reads the text form of a recording. The text can also be a plain script; then the result
-// has only the script, and isRecording is false. An error is a *scenario.Error with the line, or an
-// *Error.
-func ReadText(text string) (r Recording, isRecording bool, err error) { return readText(text, nil) }
-
-// ReadTextFor reads a text like ReadText. It also returns an error if the script uses an engine,
-// machine, option, rule or timer that does not exist.
+// ReadTextFor reads the text form of a recording. The text can also be a plain script; then the result
+// has only the script, and isRecording is false. It is an error if the script uses an engine, machine, option, rule
+// or timer that the catalog lacks. An error is a *scenario.Error with the line, or an *Error.
 func ReadTextFor(text string, catalog scenario.Catalog) (r Recording, isRecording bool, err error) {
-	return readText(text, &catalog)
+	return readText(text, func(script string) (scenario.Script, error) { return scenario.ParseFor(script, catalog) })
 }
 
-func readText(text string, catalog *scenario.Catalog) (r Recording, isRecording bool, err error) {
+func readText(text string, parseScript func(string) (scenario.Script, error)) (r Recording, isRecording bool, err error) {
 	if len(text) > TextMax {
 		return r, false, &scenario.Error{
 			Why: "the text has " + strconv.Itoa(len(text)) + " bytes, at most " + strconv.Itoa(TextMax) + " are allowed",
@@ -79,11 +75,7 @@ func readText(text string, catalog *scenario.Catalog) (r Recording, isRecording 
 	if err != nil {
 		return Recording{}, true, err
 	}
-	if catalog != nil {
-		reader.recording.Script, err = scenario.ParseFor(script, *catalog)
-	} else {
-		reader.recording.Script, err = scenario.ParseCanonical(script)
-	}
+	reader.recording.Script, err = parseScript(script)
 	if err != nil || !reader.isRecording {
 		return reader.recording, reader.isRecording, err
 	}

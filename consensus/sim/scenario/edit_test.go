@@ -39,7 +39,7 @@ func TestEdit(t *testing.T) {
 			func(s *Script) { s.Insert(consensus.Second, Action{Kind: Crash, Node: 1}, Action{Kind: Wipe, Node: 2}) },
 		},
 	} {
-		want, err := Parse(c.want)
+		want, err := ParseCanonical(c.want)
 		if got := Edit(c.script, c.change); err != nil || got != want.String() {
 			t.Errorf("%s: got\n%swant\n%s%v", name, got, want, err)
 		}

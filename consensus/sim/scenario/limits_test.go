@@ -96,10 +96,10 @@ func TestALineWithOneWrongWordIsRefused(t *testing.T) {
 		{"at 1s mark " + strings.Repeat("x", CaptionMax), "x", "xx"},
 		{strings.Repeat("at 1s mark x\n", MarkersMax), "\n", "\nat 1s mark x\n"},
 	} {
-		if _, err := Parse(c.script); err != nil {
+		if _, err := ParseCanonical(c.script); err != nil {
 			t.Errorf("%.50q: %v", c.script, err)
 		}
-		if _, err := Parse(strings.Replace(c.script, c.right, c.wrong, 1)); err == nil {
+		if _, err := ParseCanonical(strings.Replace(c.script, c.right, c.wrong, 1)); err == nil {
 			t.Errorf("%.50q is accepted with %q", c.script, c.wrong)
 		}
 	}

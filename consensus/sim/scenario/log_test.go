@@ -30,7 +30,7 @@ func TestLogLinesDescribeDisks(t *testing.T) {
 			t.Errorf("the disk of %s is %x, want %x", id, got, want.Encode())
 		}
 	}
-	if again, err := scenario.Parse(s.String()); err != nil || again.String() != s.String() {
+	if again, err := scenario.ParseCanonical(s.String()); err != nil || again.String() != s.String() {
 		t.Errorf("the canonical form cannot be read without the engine: %v", err)
 	}
 }
@@ -136,7 +136,7 @@ func TestLogLinesAreRefused(t *testing.T) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
 		}
 	}
-	if _, err := scenario.Parse("log n1: 1 set x 1"); err == nil || !strings.Contains(err.Error(), "a log line works only with the engine that the script names") {
+	if _, err := scenario.ParseCanonical("log n1: 1 set x 1"); err == nil || !strings.Contains(err.Error(), "a log line works only with the engine that the script names") {
 		t.Errorf("without the engine: %v", err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"parley/consensus/spec"
 )
 
-// String returns the script in its canonical form. Parse reads a valid script back unchanged.
+// String returns the script in its canonical form. ParseCanonical reads a valid script back unchanged.
 // The text contains all parameters, so that it keeps its meaning if the defaults change.
 func (s Script) String() string { return s.format(nil, nil) }
 

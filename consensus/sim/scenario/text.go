@@ -74,16 +74,6 @@ func (e *Error) Phrase() string {
 // what people write. An error is an *Error.
 func ParseCanonical(text string) (Script, error) { return parse(text, nil) }
 
-// Parse is ParseCanonical for programmers: its error also points to [ParseFor], which accepts the scripts that the command
-// line accepts. Code whose errors reach users must not call it.
-func Parse(text string) (Script, error) {
-	s, err := ParseCanonical(text)
-	if e, ok := err.(*Error); ok {
-		e.Why += " (for a handwritten script, use scenario.ParseFor with catalog.Known)"
-	}
-	return s, err
-}
-
 // Catalog lists the algorithms and state machines that a program has.
 type Catalog struct {
 	Protocols        []*spec.Protocol

@@ -45,7 +45,7 @@ func TestParseReadsBackWhatStringWrote(t *testing.T) {
 		if err := s.Validate(); err != nil {
 			t.Fatalf("the generated script is not valid: %v\n%s", err, s)
 		}
-		got, err := scenario.Parse(s.String())
+		got, err := scenario.ParseCanonical(s.String())
 		if err != nil {
 			t.Fatalf("%v\n%s", err, s)
 		}
@@ -79,7 +79,7 @@ func TestManualNamesEverySettingOptionAndCommand(t *testing.T) {
 			t.Errorf("docs/scripts.md lacks %s", text)
 		}
 	}
-	_, err = scenario.Parse("nonsense")
+	_, err = scenario.ParseCanonical("nonsense")
 	for word := range strings.SplitSeq(regexp.MustCompile(`a setting \((.*?)\)`).FindStringSubmatch(err.Error())[1], ", ") {
 		expect("| `" + word)
 	}
@@ -181,7 +181,7 @@ func usual(d *scenario.ParameterInfo) string {
 
 func TestEmptyScriptIsTheDefaults(t *testing.T) {
 	for _, text := range []string{"", "\n", "# nothing\r\n\t # more\n\n"} {
-		s, err := scenario.Parse(text)
+		s, err := scenario.ParseCanonical(text)
 		if err != nil || !reflect.DeepEqual(s, scenario.Script{Setup: scenario.Defaults()}) {
 			t.Errorf("%q: %v, %v", text, s, err)
 		}
@@ -220,7 +220,7 @@ at 2s timeout n1 2
 at 3s mark ""
 at 3s mark end
 `
-	s, err := scenario.Parse(text)
+	s, err := scenario.ParseCanonical(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -370,7 +370,7 @@ func TestParseRefusesWhatGrowsTooLarge(t *testing.T) {
 	if len(text) > scenario.TextMax {
 		t.Fatalf("the text has %d bytes already", len(text))
 	}
-	if _, err := scenario.Parse(text); err == nil || !strings.Contains(err.Error(), "in canonical form; the limit is") {
+	if _, err := scenario.ParseCanonical(text); err == nil || !strings.Contains(err.Error(), "in canonical form; the limit is") {
 		t.Errorf("%v", err)
 	}
 	s := scenario.Script{Setup: scenario.Defaults()}
@@ -430,7 +430,7 @@ func TestParseForKnowsTheEngine(t *testing.T) {
 			t.Errorf("%q: got %v, want %s", c.text, err, c.want)
 		}
 		// Where the text is well formed, ValidateFor on the script says the same.
-		if s, err := scenario.Parse(c.text); err != nil {
+		if s, err := scenario.ParseCanonical(c.text); err != nil {
 			t.Errorf("%q: %v", c.text, err)
 		} else if s.Setup.Machine == "kv" && s.ValidateFor(&protocol) == nil {
 			t.Errorf("%q fits", c.text)
@@ -523,7 +523,7 @@ func FuzzParse(f *testing.F) {
 	f.Add("latency 1ms loss 0.5%\noption a 1\noff b\nstored n1 00 11\nfor 1s\nat 0 heal all")
 	f.Add("title \"\"\nat 1s clock n1 offset -1ns drift 1ppm\nat 1s hold 3 1us\nat 1s loss n1 > c1 100%")
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := scenario.Parse(text)
+		s, err := scenario.ParseCanonical(text)
 		if err != nil {
 			var e *scenario.Error
 			if !errors.As(err, &e) || e.Why == "" {
@@ -534,7 +534,7 @@ func FuzzParse(f *testing.F) {
 		if err := s.Validate(); err != nil {
 			t.Fatalf("Parse returned a script that is not valid: %v\n%s", err, s)
 		}
-		again, err := scenario.Parse(s.String())
+		again, err := scenario.ParseCanonical(s.String())
 		if err != nil || !reflect.DeepEqual(again, s) {
 			t.Fatalf("%v\n%s\n%s", err, s, again)
 		}
@@ -551,19 +551,9 @@ func TestEnd(t *testing.T) {
 		"at 12s crash n1":         "13s",
 		"at 3600s crash n1":       "3600s",
 	} {
-		if s, err := scenario.Parse(text); err != nil || s.End().String() != want {
+		if s, err := scenario.ParseCanonical(text); err != nil || s.End().String() != want {
 			t.Errorf("%q ends at %v, want %s (%v)", text, s.End(), want, err)
 		}
-	}
-}
-
-func TestOnlyParsePointsToParseFor(t *testing.T) {
-	const text = "option local-reads on"
-	if _, err := scenario.Parse(text); err == nil || !strings.Contains(err.Error(), "scenario.ParseFor") {
-		t.Errorf("Parse: %v", err)
-	}
-	if _, err := scenario.ParseCanonical(text); err == nil || strings.Contains(err.Error(), "ParseFor") {
-		t.Errorf("ParseCanonical: %v", err)
 	}
 }
 

@@ -320,7 +320,7 @@ func (a *Action) ValidateFor(p *spec.Protocol) error {
 	return nil
 }
 
-// Validate returns an error if the script is out of its bounds. Parse returns only valid scripts, and
+// Validate returns an error if the script is out of its bounds. The parser returns only valid scripts, and
 // it can read the text that String returns for any valid script.
 func (s *Script) Validate() error {
 	if err := cmp.Or(checkTitle(s.Title), s.Setup.Validate(), checkTime(s.Duration)); err != nil {

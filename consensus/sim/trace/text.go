@@ -28,11 +28,6 @@ type Printer struct {
 	restoring consensus.NodeSet
 }
 
-// Print returns one event as a line without a newline. p may be nil.
-func Print(e *Event, p *spec.Protocol, texts []string) string {
-	return string((&Printer{Protocol: p, Texts: texts}).Append(nil, e))
-}
-
 // Append adds one event as a line without a newline: the time in seconds, where it happened, the
 // kind, and what happened. Pass it all events of a run, in order.
 //

@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/proptest"
 
@@ -143,7 +144,7 @@ func TestLinesOfEveryKind(t *testing.T) {
 	}
 	b = append(b, "\nWithout a protocol:\n\n"...)
 	for _, e := range oneOfEach() {
-		b = append(append(b, trace.Print(&e, nil, nil)...), '\n')
+		b = append(append(b, tracetest.Print(&e, nil, nil)...), '\n')
 	}
 	if len(seen) != trace.KindCount-1 {
 		t.Errorf("%d kinds of %d have a line here", len(seen), trace.KindCount-1)
@@ -168,7 +169,7 @@ func TestAnyEventIsOneLine(t *testing.T) {
 	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		e := anyEvent().Draw(t, "event")
 		texts := rapid.SliceOfN(rapid.OneOf(rapid.String(), rapid.Just("\xff\r\n")), 0, 6).Draw(t, "texts")
-		for _, s := range []string{trace.Print(&e, nil, texts), trace.Print(&e, &told, texts)} {
+		for _, s := range []string{tracetest.Print(&e, nil, texts), tracetest.Print(&e, &told, texts)} {
 			if strings.ContainsAny(s, "\n\r\x00") || !utf8.ValidString(s) || strings.TrimRight(s, " ") != s {
 				t.Fatalf("%q", s)
 			}
@@ -178,7 +179,7 @@ func TestAnyEventIsOneLine(t *testing.T) {
 
 func TestAWriteThatAwaitsAcksIsNotToldAsKept(t *testing.T) {
 	e := trace.Event{Kind: trace.Hint, Node: 2, Peer: consensus.Client(1), B: 1}
-	if got := trace.Print(&e, nil, nil); !strings.Contains(got, "awaits acks for C1") {
+	if got := tracetest.Print(&e, nil, nil); !strings.Contains(got, "awaits acks for C1") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/check/linearizability"
+	"parley/consensus/sim/trace/tracetest"
 )
 
 const (
@@ -54,7 +54,7 @@ func TestARetryLeavesADuplicateAndAGap(t *testing.T) {
 	r := play(t, "for 2s", n4Misses, appendX, "at 300ms request c2: append y; at 1s request c2 via n3: read; at 1100ms request c2 via n4: read")
 	r.expect("replicas", r.replicas(), "v1 x y x, v1 x y x, v1 _ y x")
 	r.expect("responses", r.responses(), "offset 1, failed, offset 2, x y x, y x")
-	if v := linearizability.CheckTrace(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup()); len(v.Anomalies) > 0 {
+	if v := tracetest.CheckLinearizability(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup()); len(v.Anomalies) > 0 {
 		t.Errorf("the duplicate counts as an anomaly: %+v", v.Anomalies)
 	}
 }

@@ -9,12 +9,12 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/lab/recovery"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/systems/hdfs"
 	"parley/internal/tier"
 )
@@ -130,7 +130,7 @@ func TestStormyRuns(t *testing.T) {
 				}
 			}
 		}
-		for _, a := range linearizability.CheckTrace(o.events, p, o.MachineType(), o.Text, o.Setup()).Anomalies {
+		for _, a := range tracetest.CheckLinearizability(o.events, p, o.MachineType(), o.Text, o.Setup()).Anomalies {
 			if !a.IsAllowed {
 				o.reports = append(o.reports, a.Kind.String())
 			}

@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 )
 
 func TestHastyRollingRestartLosesNothing(t *testing.T) {
@@ -20,7 +21,7 @@ func TestHastyRollingRestartLosesNothing(t *testing.T) {
 		}
 		w, events := playScript(t, s)
 		if slices.ContainsFunc(events, func(e trace.Event) bool {
-			return e.Kind == trace.Rule && strings.Contains(trace.Print(&e, w.Protocol(), nil), "NOT_ENOUGH_REPLICAS")
+			return e.Kind == trace.Rule && strings.Contains(tracetest.Print(&e, w.Protocol(), nil), "NOT_ENOUGH_REPLICAS")
 		}) {
 			refusals++
 		}

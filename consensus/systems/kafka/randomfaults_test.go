@@ -17,6 +17,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -153,7 +154,7 @@ func auditRun(t *testing.T, s scenario.Script) (a audit, err error) {
 		case e.Kind == trace.Violation && p.Invariants[e.Invariant()].NotGuaranteed:
 			a.causes = append(a.causes, check.LossCause(e.Variant()))
 		case e.Kind == trace.Violation, e.Kind == trace.Crash && e.IsTrap():
-			return a, fmt.Errorf("unexpected event: %s", trace.Print(e, p, nil))
+			return a, fmt.Errorf("unexpected event: %s", tracetest.Print(e, p, nil))
 		case e.Kind == trace.Invoke:
 			commands[e.Node] = w.Text(e.TextID())
 		case e.Kind == trace.Response:
@@ -182,7 +183,7 @@ func auditRun(t *testing.T, s scenario.Script) (a audit, err error) {
 	if len(a.causes) > 0 || s.Setup.OptionValue(p, "acks") == 1 { // Explaining the responses can then take seconds.
 		return a, nil
 	}
-	verdict := linearizability.CheckTrace(events, p, w.MachineType(), w.Text, w.Setup())
+	verdict := tracetest.CheckLinearizability(events, p, w.MachineType(), w.Text, w.Setup())
 	for _, anomaly := range verdict.Anomalies {
 		if !anomaly.IsAllowed {
 			return a, fmt.Errorf("undeclared anomaly: %+v", anomaly)
@@ -213,7 +214,7 @@ func TestAHarmlessUncleanShutdownStillCounts(t *testing.T) {
 func TestAnAllowedLossExplainsLaterResponses(t *testing.T) {
 	for _, fault := range []string{"at 1s wipe n2", "at 1s crash n2; at 1s restart n2"} {
 		w, events := playScript(t, topicScript(t, "nodes 2; clients 1; pace 30/s; for 3s; "+fault))
-		anomalies := linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies
+		anomalies := tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies
 		if !slices.ContainsFunc(anomalies, func(a linearizability.Anomaly) bool { return a.Kind == spec.LostWrite }) ||
 			slices.ContainsFunc(anomalies, func(a linearizability.Anomaly) bool { return !a.IsAllowed }) {
 			t.Errorf("%s: %+v", fault, anomalies)

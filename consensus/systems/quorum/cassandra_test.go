@@ -8,10 +8,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/internal/threshold"
 	"parley/internal/tier"
 )
@@ -91,7 +91,7 @@ func TestSentencesMatchWhatHappens(t *testing.T) {
 		var sentences []string
 		for _, e := range events {
 			if e.Kind == trace.Rule {
-				sentences = append(sentences, trace.Print(&e, w.Protocol(), nil))
+				sentences = append(sentences, tracetest.Print(&e, w.Protocol(), nil))
 			}
 		}
 		if story := strings.Join(sentences, "\n"); !strings.Contains(story, c.want) || strings.Contains(story, c.unwanted) {
@@ -118,7 +118,7 @@ func TestAWriteInAHintIsNotLost(t *testing.T) {
 				reports = append(reports, e.Fate().String())
 			}
 		}
-		for _, a := range linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies {
+		for _, a := range tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies {
 			reports = append(reports, a.Kind.String())
 		}
 		if got := strings.Join(reports, ", "); got != want {
@@ -140,7 +140,7 @@ func TestCassandraKeepsItsGuarantees(t *testing.T) {
 		}
 		w.RunUntil(s.Duration, 0)
 		_, events := w.Drain()
-		for _, a := range linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies {
+		for _, a := range tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies {
 			if !a.IsAllowed {
 				t.Fatalf("%v:\n%s", a.Kind, s.String())
 			}
@@ -156,7 +156,7 @@ func TestCassandraKeepsItsGuarantees(t *testing.T) {
 			case e.Kind == trace.Register && e.IsAcceptance(), e.Kind == trace.Hint && !e.IsHintRemoved():
 				stored[writer] = append(stored[writer], e.Seq())
 				if e.Kind == trace.Register && slices.Contains(lost[writer], e.Seq()) {
-					t.Fatalf("a lost write is back: %s\n%s", trace.Print(&e, w.Protocol(), nil), s.String())
+					t.Fatalf("a lost write is back: %s\n%s", tracetest.Print(&e, w.Protocol(), nil), s.String())
 				}
 			case e.Kind == trace.Hint && e.HintedReplica() != consensus.None:
 				hintCount++

@@ -7,11 +7,11 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -66,7 +66,7 @@ func outcomesOf(t *testing.T, lines string) string {
 			outcomes = append(outcomes, "timeout")
 		}
 	}
-	if verdict := linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()); len(verdict.Anomalies) > 0 {
+	if verdict := tracetest.CheckLinearizability(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()); len(verdict.Anomalies) > 0 {
 		outcomes = append(outcomes, "not linearizable")
 	}
 	return strings.Join(outcomes, ", ")
@@ -146,7 +146,7 @@ func TestABurstDoesNotOutrunTheClock(t *testing.T) {
 				responses = append(responses, w.Text(e.TextID()))
 			}
 			if e.Kind == trace.Send && consensus.Time(e.Term/spec.BallotsPerRound)*consensus.Millisecond > e.T {
-				t.Errorf("%v: a timestamp from the future: %s", c, trace.Print(&e, w.Protocol(), nil))
+				t.Errorf("%v: a timestamp from the future: %s", c, tracetest.Print(&e, w.Protocol(), nil))
 			}
 		}
 		if got, want := strings.Join(responses, " "), strings.Repeat("ok ", 9)+"second"; got != want {

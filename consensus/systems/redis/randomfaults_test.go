@@ -12,6 +12,7 @@ import (
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/systems/redis"
 	"parley/internal/tier"
 )
@@ -42,7 +43,7 @@ func TestRandomFaults(t *testing.T) {
 					}
 				}
 				if seed%25 == 0 { // Explaining anomalies is slow.
-					v := linearizability.CheckTrace(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup())
+					v := tracetest.CheckLinearizability(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup())
 					if slices.ContainsFunc(v.Anomalies, func(a linearizability.Anomaly) bool { return !a.IsAllowed }) {
 						t.Fatalf("undeclared anomalies: %+v\n%s", v.Anomalies, r.script.String())
 					}

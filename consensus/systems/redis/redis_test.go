@@ -8,10 +8,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/spec"
 )
 
@@ -58,7 +58,7 @@ func play(t *testing.T, s scenario.Script) run {
 	_, events := w.Drain()
 	for i := range events {
 		if e := &events[i]; e.Kind == trace.Violation && !w.Protocol().Invariants[e.Invariant()].NotGuaranteed || e.Kind == trace.Crash && e.IsTrap() {
-			t.Fatalf("%s\n%s", trace.Print(e, w.Protocol(), nil), s.String())
+			t.Fatalf("%s\n%s", tracetest.Print(e, w.Protocol(), nil), s.String())
 		}
 	}
 	return run{w, s, events}
@@ -165,7 +165,7 @@ func TestStories(t *testing.T) {
 			if end != c.end || r.last(c.says) < 0 || r.last(c.never) >= 0 {
 				t.Errorf("ends with %q, want %q; %q at %v, %q at %v", end, c.end, c.says, r.times(c.says), c.never, r.times(c.never))
 			}
-			for _, a := range linearizability.CheckTrace(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup()).Anomalies {
+			for _, a := range tracetest.CheckLinearizability(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup()).Anomalies {
 				if !a.IsAllowed {
 					t.Errorf("undeclared anomaly: %+v", a)
 				}
@@ -288,7 +288,7 @@ func TestAResyncOfSeveralMessages(t *testing.T) {
 func TestAWriteOnACrashedPrimary(t *testing.T) {
 	for appendOnly, want := range map[string]spec.AnomalyKind{"off": spec.LostWrite, "on": spec.StaleRead} {
 		r := play(t, parse(t, "clients 2; for 3s; option appendonly "+appendOnly+"; "+preferN5+onlyN6HasB+"at 2s request c2 via n5: get b"))
-		got := linearizability.CheckTrace(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup()).Anomalies
+		got := tracetest.CheckLinearizability(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup()).Anomalies
 		if len(got) != 1 || got[0].Kind != want || !got[0].IsAllowed {
 			t.Errorf("appendonly %s: got %+v, want an allowed %v", appendOnly, got, want)
 		}

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/systems/zab"
 )
 
@@ -64,7 +65,7 @@ func (r run) story() string {
 // says reports whether the sentence of some rule that fired contains the text.
 func (r run) says(text string) bool {
 	return slices.ContainsFunc(r.events, func(e trace.Event) bool {
-		return e.Kind == trace.Rule && strings.Contains(trace.Print(&e, r.Protocol(), nil), text)
+		return e.Kind == trace.Rule && strings.Contains(tracetest.Print(&e, r.Protocol(), nil), text)
 	})
 }
 

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/consensus/systems/zab"
 	"parley/internal/tier"
 )
@@ -29,7 +29,7 @@ func TestRandomFaults(t *testing.T) {
 		}
 		lastWrite := addCalm(&s)
 		r := runScript(t, s)
-		verdict := linearizability.CheckTrace(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup())
+		verdict := tracetest.CheckLinearizability(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup())
 		if err := r.check(lastWrite); err != nil || len(verdict.Violations()) > 0 {
 			t.Fatalf("seed %d: %v, %d wrong responses:\n%s", seed, err, len(verdict.Violations()), s.String())
 		}
@@ -94,7 +94,7 @@ func (r run) check(lastWrite string) error {
 	ignore, _ := r.Protocol().Rule("zab.ignore") // It would fire if a connection let a message through out of order.
 	for i := range r.events {
 		if e := &r.events[i]; e.Kind == trace.Violation || e.Kind == trace.Rule && e.Rule == ignore {
-			return fmt.Errorf("unexpected event: %s", trace.Print(e, r.Protocol(), nil))
+			return fmt.Errorf("unexpected event: %s", tracetest.Print(e, r.Protocol(), nil))
 		}
 	}
 	first, _ := r.Inspect(1)

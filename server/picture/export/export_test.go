@@ -11,7 +11,7 @@ import (
 )
 
 func TestWhatTheOptionsSelect(t *testing.T) {
-	script, err := scenario.Parse("nodes 3\nat 100ms crash n1\nat 200ms crash n2\nat 2.5s crash n3\n")
+	script, err := scenario.ParseCanonical("nodes 3\nat 100ms crash n1\nat 200ms crash n2\nat 2.5s crash n3\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 
 // Without -t, the timeline shows the time just before -until. The moment and the theme reach a picture of any size.
 func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
-	script, err := scenario.Parse("nodes 3\nat 100ms crash n1\n")
+	script, err := scenario.ParseCanonical("nodes 3\nat 100ms crash n1\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
 }
 
 func TestTiersAreDrawnAsRowsByDefault(t *testing.T) {
-	script, err := scenario.Parse("engine kafka\nnodes 4\n")
+	script, err := scenario.ParseCanonical("engine kafka\nnodes 4\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func TestTiersAreDrawnAsRowsByDefault(t *testing.T) {
 
 func TestSlideTimelineShowsThePast(t *testing.T) {
 	draw := func(actions string) string {
-		script, err := scenario.Parse(actions + "at 50ms mark Now\n")
+		script, err := scenario.ParseCanonical(actions + "at 50ms mark Now\n")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -117,7 +117,7 @@ func TestSlideTimelineShowsThePast(t *testing.T) {
 
 func TestEveryStillOfTheFlowShowsTheSameRange(t *testing.T) {
 	const ms = consensus.Millisecond
-	script, err := scenario.Parse("nodes 3\nat 1ms pause n1 1s\nat 3ms crash n1\nat 5ms restart n1\n")
+	script, err := scenario.ParseCanonical("nodes 3\nat 1ms pause n1 1s\nat 3ms crash n1\nat 5ms restart n1\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +152,7 @@ func TestEveryStillOfTheFlowShowsTheSameRange(t *testing.T) {
 }
 
 func TestRoundsTakeThePlaceOfMessages(t *testing.T) {
-	script, err := scenario.Parse("nodes 3\nat 1ms timeout n1\n")
+	script, err := scenario.ParseCanonical("nodes 3\nat 1ms timeout n1\n")
 	if err != nil {
 		t.Fatal(err)
 	}

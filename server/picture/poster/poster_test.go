@@ -20,7 +20,7 @@ import (
 
 func parse(t *testing.T, text string) *scenario.Script {
 	t.Helper()
-	s, err := scenario.Parse(text)
+	s, err := scenario.ParseCanonical(text)
 	if err != nil {
 		t.Fatal(err)
 	}

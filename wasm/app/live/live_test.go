@@ -289,6 +289,16 @@ func TestRoomCodeCannotBeLoaded(t *testing.T) {
 	p.w.Receive([]byte("nonsense"))
 }
 
+func TestBytesThatAreNoFrameAreRefused(t *testing.T) {
+	for _, b := range [][]byte{nil, {1}, {9, 9, 9}, {frame.Version, 200, 0, 0, 0, 0}} {
+		var answer frame.Frame
+		New(func(b []byte) { _, answer, _ = frame.Decode(b) }, nil).Receive(b)
+		if _, ok := answer.(frame.Refused); !ok {
+			t.Errorf("%v was answered with %#v", b, answer)
+		}
+	}
+}
+
 // An owner loads runs as scripts, scenarios and links. Each earlier run of the room is available as a link.
 func TestRunsOfARoom(t *testing.T) {
 	p := newPage(t)

@@ -95,7 +95,7 @@ func TestALinkOpensAsTheSameRun(t *testing.T) {
 		if strings.HasPrefix(link, "#") && (f.At != 1_200_000_000 || !f.HasAt || f.Until != 2*consensus.Second || strings.Join(f.View, " ") != "ring logs") {
 			t.Errorf("%+v", f)
 		}
-		s, err := scenario.Parse(w.opened.Script)
+		s, err := scenario.ParseCanonical(w.opened.Script)
 		if err != nil || s.Title != "By hand" || len(s.Markers) != 2 || len(s.Actions) != 5 {
 			t.Errorf("%v\n%s", err, w.opened.Script)
 		}
@@ -181,7 +181,7 @@ func TestALinkThatDiffers(t *testing.T) {
 	v := newViewer(t)
 	byHand(v)
 	l := v.share(frame.GetLink{Until: 3 * consensus.Second, Markers: []scenario.Marker{{At: 1, Caption: "look"}}})
-	rec, _, err := replay.ReadText(l.Text)
+	rec, _, err := replay.ReadTextFor(l.Text, catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -224,7 +224,7 @@ func TestBadLinks(t *testing.T) {
 	refused("#s=no-such-thing", "there is no scenario no-such-thing")
 	refused("epoch 1 world 1\nfly\n", `line 2: "fly": `)
 	refused("epoch 1 world 9\nend 1s digest 0000000000000000\n", "needs a later version of Parley")
-	rec, _, err := replay.ReadText(l.Text)
+	rec, _, err := replay.ReadTextFor(l.Text, catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -252,7 +252,7 @@ func TestBadLinks(t *testing.T) {
 
 // A short link for a run with a billion events does not block the worker, and is stopped.
 func TestALinkOfABillionEvents(t *testing.T) {
-	s, err := scenario.Parse("nodes 9\nclients 32\npace 100000/s\nlatency 0s jitter 0s disk 0s\n")
+	s, err := scenario.ParseCanonical("nodes 9\nclients 32\npace 100000/s\nlatency 0s jitter 0s disk 0s\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -304,7 +304,7 @@ func TestLibrary(t *testing.T) {
 
 func setupOf(t *testing.T, script string) string {
 	t.Helper()
-	s, err := scenario.Parse(script)
+	s, err := scenario.ParseCanonical(script)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ type room struct {
 const scripted = "engine raft\nnodes 3\nseed 5\nat 300ms request c1: set x 1\nat 500ms crash n1\nat 500ms partition n2 | n3\nat 900ms heal all\nat 900ms restart n1\nat 1.8s request c1: set x 2\n"
 
 func newRoom(t *testing.T) *room {
-	s, err := scenario.Parse(scripted)
+	s, err := scenario.ParseCanonical(scripted)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func TestTheMirrorAnswersAsARunnerDoes(t *testing.T) {
 			}
 			// The World may stand in the middle of a moment; the Runner has all of it.
 			v := newViewer(t)
-			s, err := scenario.Parse(scripted)
+			s, err := scenario.ParseCanonical(scripted)
 			if err != nil {
 				rt.Fatal(err)
 			}

@@ -68,16 +68,6 @@ func (r *Runner) Ready() {
 	r.send(0 /* no request */, ready)
 }
 
-// Receive handles a frame and answers it. If the bytes are not a frame, the answer is Refused.
-func (r *Runner) Receive(b []byte) {
-	request, f, err := frame.Decode(b)
-	if err != nil {
-		r.send(request, Refusal(err))
-		return
-	}
-	r.Do(request, f)
-}
-
 // Do carries out a command and answers it. If the frame is not a command, the answer is Refused.
 func (r *Runner) Do(request uint32, command frame.Frame) {
 	answer, err := r.dispatch(request, command)

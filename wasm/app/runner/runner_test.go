@@ -73,7 +73,7 @@ func (v *viewer) take(b []byte) {
 func (v *viewer) send(f frame.Frame) frame.Frame {
 	v.n++
 	v.last, v.linked = nil, nil
-	v.r.Receive(frame.Append(nil, v.n, f))
+	v.r.Do(v.n, f)
 	return v.last
 }
 
@@ -210,14 +210,6 @@ func TestWhatIsRefused(t *testing.T) {
 	v.refused(frame.ActLine{At: consensus.Second, Text: "crash n1\nat 2s crash n2"}, "one line")
 	v.refused(frame.ActLine{At: consensus.Second}, "expected an action")
 	v.refused(frame.Ready{}, "not a command")
-	v.n = 0
-	for _, b := range [][]byte{nil, {1}, {9, 9, 9}, {frame.Version, 200, 0, 0, 0, 0}} {
-		v.last = nil
-		v.r.Receive(b)
-		if _, ok := v.last.(frame.Refused); !ok {
-			t.Errorf("%v was answered with %#v", b, v.last)
-		}
-	}
 }
 
 // Opened repeats what the script says, except for its actions.
@@ -225,7 +217,7 @@ func TestOpenedRepeatsTheScript(t *testing.T) {
 	v := newViewer(t)
 	v.open("title How\nengine raft\nnodes 3\nseed 9\noption heartbeat 40ms\noff raft.vote-once\nfor 10s\nat 0s mark it begins\nat 1s crash n1\n")
 	o := v.opened
-	want, err := scenario.Parse(o.Script)
+	want, err := scenario.ParseCanonical(o.Script)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,7 +240,7 @@ func TestActedHasTheLine(t *testing.T) {
 
 // An action is refused if the script would become too long. One that fills it to the last byte is not refused for its size.
 func TestARecordingStaysWritable(t *testing.T) {
-	s, err := scenario.Parse(opening)
+	s, err := scenario.ParseCanonical(opening)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -284,10 +276,12 @@ func FuzzReceive(f *testing.F) {
 				t.Errorf("said what is no frame: %v", err)
 			}
 		})
-		r.Receive(frame.Append(nil, 1, frame.Open{Script: opening}))
-		r.Receive(frame.Append(nil, 2, frame.Advance{Until: consensus.Second / 4, EventLimit: 500}))
-		r.Receive(b)
-		r.Receive(frame.Append(nil, 3, frame.GetLink{}))
+		r.Do(1, frame.Open{Script: opening})
+		r.Do(2, frame.Advance{Until: consensus.Second / 4, EventLimit: 500})
+		if request, command, err := frame.Decode(b); err == nil {
+			r.Do(request, command)
+		}
+		r.Do(3, frame.GetLink{})
 	})
 }
 

@@ -636,7 +636,7 @@ func TestTheOwnNodeIsSelectedWhenTheRunStarts(t *testing.T) {
 	p, _ := pagetest.InRoom(t, r)
 	r.Change(func(room *frame.Room) { room.Seats[0].Member = r.Me })
 	pagetest.Expect(t, "the selection of a member who gets a node late", p.Side().Selected.Node, 1)
-	p.Engines[0].Runner.Receive(frame.Append(nil, 0, frame.Open{Script: r.Script}))
+	p.Engines[0].Runner.Do(0, frame.Open{Script: r.Script})
 	r.Run(ms)
 	pagetest.Expect(t, "the selection in the next run", p.Side().Selected.Node, 1)
 }

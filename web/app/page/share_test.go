@@ -112,7 +112,7 @@ func TestLongRunsAreFiles(t *testing.T) {
 		t.Errorf("a long run is offered as %+v, and the address is %q", v, out.Address)
 	}
 	p.Share.SaveRecording()
-	if rec, recorded, err := replay.ReadText(out.Saved); err != nil || !recorded || len(rec.Script.Actions) != 50 {
+	if rec, recorded, err := replay.ReadTextFor(out.Saved, catalog.Known()); err != nil || !recorded || len(rec.Script.Actions) != 50 {
 		t.Errorf("the file: %v, %t, %.200s", err, recorded, out.Saved)
 	}
 	p.Acted(p.Share.MakeShortLink)

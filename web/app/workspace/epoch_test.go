@@ -19,7 +19,7 @@ func init() { catalogtest.KeepEarlierRaft() }
 // earlierRecording returns a recording that an engine of an earlier epoch has made.
 func earlierRecording(t *testing.T) replay.Recording {
 	t.Helper()
-	s, err := scenario.Parse(catalogtest.EarlierEngine + "nodes 3\nat 700ms crash n1\nat 900ms restart n1\n")
+	s, err := scenario.ParseCanonical(catalogtest.EarlierEngine + "nodes 3\nat 700ms crash n1\nat 900ms restart n1\n")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 // encodedRun returns a run of a second as frames.
 func encodedRun(t *testing.T) (frames [][]byte, events int) {
 	t.Helper()
-	s, err := scenario.Parse("nodes 3\nclients 1\nseed 7\nat 400ms request c1: set x 1\nat 600ms crash n1\n")
+	s, err := scenario.ParseCanonical("nodes 3\nclients 1\nseed 7\nat 400ms request c1: set x 1\nat 600ms crash n1\n")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -74,7 +74,7 @@ func (l *SummaryLine) Sentence(translate func(string) string) string {
 }
 
 // MarkedScript returns the script of the run, with a marker for each important line of the summary. The first marker is
-// the moment to show. The error is that of scenario.Parse.
+// the moment to show. The error is that of scenario.ParseCanonical.
 func (f *Bug) MarkedScript(translate func(string) string) (scenario.Script, error) {
 	script, err := scenario.ParseCanonical(f.Script)
 	script.Title = translate(f.Title)

@@ -87,7 +87,7 @@ func readRecording(t *testing.T, file string) replay.Recording {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, _, err := replay.ReadText(string(text))
+	r, _, err := replay.ReadTextFor(string(text), catalog.Known())
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
@@ -235,7 +235,7 @@ func TestGoldenRecordings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, recorded, err := replay.ReadText(string(text))
+		r, recorded, err := replay.ReadTextFor(string(text), catalog.Known())
 		if err != nil || !recorded || r.Text() != string(text) {
 			t.Errorf("%s is no longer read as it was: %v", file, err)
 			continue

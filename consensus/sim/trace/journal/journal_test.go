@@ -63,7 +63,7 @@ func script(engine string) string {
 // write runs a script and returns its journal, its events and its texts.
 func write(t testing.TB, text string, length consensus.Time) ([]byte, *trace.Log, trace.Digest) {
 	t.Helper()
-	s, err := scenario.Parse(text)
+	s, err := scenario.ParseCanonical(text)
 	if err != nil {
 		t.Fatal(err)
 	}

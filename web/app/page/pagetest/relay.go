@@ -72,7 +72,7 @@ func (r *Relay) tell() {
 // Run advances the World by a duration.
 func (r *Relay) Run(d consensus.Duration) {
 	r.Now += d
-	r.P.Engines[0].Runner.Receive(frame.Append(nil, 0, frame.Advance{Until: r.Now, EventLimit: tracestream.EventsMax}))
+	r.P.Engines[0].Runner.Do(0, frame.Advance{Until: r.Now, EventLimit: tracestream.EventsMax})
 	r.P.Pump()
 }
 
@@ -80,7 +80,7 @@ func (r *Relay) Run(d consensus.Duration) {
 func (r *Relay) Did(member uint32, why frame.Reason, line string) {
 	e := r.P.Engines[0]
 	e.From = append(e.From, frame.Append(nil, 0, frame.Did{Member: member, Why: why, Line: "at " + scenario.FormatSpan(r.Now) + " " + line}))
-	e.Runner.Receive(frame.Append(nil, 0, frame.ActLine{At: r.Now, Text: line}))
+	e.Runner.Do(0, frame.ActLine{At: r.Now, Text: line})
 	r.P.Pump()
 }
 
@@ -110,8 +110,8 @@ func (r *Relay) take(b []byte) bool {
 		r.tell()
 
 		first := len(e.From)
-		e.Runner.Receive(frame.Append(nil, 0, frame.Open{Script: r.Script}))
-		e.Runner.Receive(frame.Append(nil, 0, frame.Advance{Until: r.Now, EventLimit: tracestream.EventsMax}))
+		e.Runner.Do(0, frame.Open{Script: r.Script})
+		e.Runner.Do(0, frame.Advance{Until: r.Now, EventLimit: tracestream.EventsMax})
 
 		// Of the opening's heads, only the one in its last frame reaches the page.
 		opening := e.From[first:]
@@ -159,7 +159,7 @@ func (r *Relay) take(b []byte) bool {
 	case frame.ActLine:
 		f.At = r.Now
 		say(0, frame.Did{Member: r.Me, Line: "at " + scenario.FormatSpan(f.At) + " " + f.Text})
-		e.Runner.Receive(frame.Append(nil, number, f))
+		e.Runner.Do(number, f)
 	case frame.Advance, frame.Verify, frame.Open, frame.OpenLink:
 		if r.Left > 0 {
 			return false

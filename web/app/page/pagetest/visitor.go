@@ -153,7 +153,11 @@ func (e *engine) Turn() {
 		case e.worker != nil:
 			e.worker.Receive(b)
 		case e.p.Relay == nil || !e.p.Relay.take(b):
-			e.Runner.Receive(b)
+			request, command, err := frame.Decode(b)
+			if err != nil {
+				e.p.T.Fatal(err)
+			}
+			e.Runner.Do(request, command)
 		}
 	}
 	for _, b := range from {

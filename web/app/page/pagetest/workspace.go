@@ -124,7 +124,7 @@ func (p *Visitor) Metrics(side int) metrics.Metrics {
 // Recorded returns the recording of a run of one second with three actions.
 func Recorded(t testing.TB) replay.Recording {
 	t.Helper()
-	s, err := scenario.Parse("engine raft\nnodes 5\nclients 1\nseed 3\ntitle \"Three things\"\nat 300ms crash n1\nat 500ms restart n1\nat 700ms crash n2\n")
+	s, err := scenario.ParseCanonical("engine raft\nnodes 5\nclients 1\nseed 3\ntitle \"Three things\"\nat 300ms crash n1\nat 500ms restart n1\nat 700ms crash n2\n")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ func newDraft(t *testing.T) *Draft {
 			t.Fatal(err)
 		}
 	}
-	script, err := scenario.Parse("nodes 3\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 50ms request c1 via n1: set x 1\nat 100ms crash n1\n")
+	script, err := scenario.ParseCanonical("nodes 3\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 50ms request c1 via n1: set x 1\nat 100ms crash n1\n")
 	must(err)
 	config, err := catalog.Config(script.Setup)
 	must(err)

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/tracetest"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/inspect"
@@ -147,7 +148,7 @@ func TestNoTextShowsABallotAsANumber(t *testing.T) {
 		for i := range r.Run.Len() {
 			text := narrate.Sentence(r.Run, i)
 			check("feed", text)
-			check("line", trace.Print(r.Run.Event(i), r.Run.Protocol, nil))
+			check("line", tracetest.Print(r.Run.Event(i), r.Run.Protocol, nil))
 			if strings.Contains(text, "ballot 1.N") {
 				ballots++
 			}
