@@ -45,6 +45,7 @@ type Classroom struct {
 
 	// Owner keys that the browser could not store: one from an owner link, and one that is known to be valid.
 	offeredKey, unsavedKey roomKey
+	returnToken            roomKey // of the room that the tab has stepped out of
 }
 
 // New returns the classroom of a workspace, which is not in a room yet.

@@ -2,12 +2,17 @@ package classroom
 
 import "parley/web/app/live"
 
-// roomKey is the owner key of a room.
+// roomKey is the owner key of a room, or the token of a member.
 type roomKey struct{ roomID, key string }
 
-// newRoom returns the room with an ID, and gives it the key that the browser could not store, if there is one.
+// newRoom returns the room with an ID, and gives it the key and the token that the browser could not store.
 func (c *Classroom) newRoom(id string) *live.Room {
 	r := live.New(c.ws.Player, c.ws.Storage, id)
+	if c.returnToken.roomID == id {
+		r.AdoptToken(c.returnToken.key)
+	}
+	c.returnToken = roomKey{}
+
 	if c.offeredKey.roomID == id {
 		r.OfferKey(c.offeredKey.key)
 		c.offeredKey = roomKey{}

@@ -43,3 +43,17 @@ func TestAnUnsavedOwnerKeyLastsForThePage(t *testing.T) {
 	p.Acted(func() { p.RestoreHistoryEntry("r/abc", nil) })
 	pagetest.Contains(t, "the owner link after Back and Forward", p.Classroom.OwnersAddress(), "#owner=new")
 }
+
+func TestAMemberReturnsWithoutStorage(t *testing.T) {
+	r := pagetest.NewRelay()
+	p, _ := pagetest.InRoom(t, r)
+	token := p.Classroom.Room().Token
+	clear(p.Stored)
+	p.Stored[pagetest.Refuses] = "yes"
+
+	p.Acted(func() { p.RestoreHistoryEntry("", nil) })
+	p.Acted(func() { p.RestoreHistoryEntry("r/abc", nil) })
+	if len(r.Joined) != 2 || r.Joined[1].Token != token || token == "" {
+		t.Errorf("after Back and Forward, the member with the token %q has joined as %+v", token, r.Joined)
+	}
+}

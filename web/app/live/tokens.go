@@ -48,6 +48,13 @@ func (r *Room) OfferKey(ownerKey string) {
 	r.Token, r.OwnerKey, r.credential = "", ownerKey, offeredKey
 }
 
+// AdoptToken gives the tab its own token, unless the storage had one or an owner link takes precedence.
+func (r *Room) AdoptToken(token string) {
+	if r.Token == "" && r.credential != offeredKey {
+		r.Token = token
+	}
+}
+
 // AdoptUnsavedKey gives the tab a valid key that the browser could not store.
 func (r *Room) AdoptUnsavedKey(ownerKey string) {
 	if r.credential != offeredKey {
