@@ -61,7 +61,7 @@ function tell(message) {
     if (message.type === "time") {
         momentMs = message.t / 1e6;
     }
-    if (message.type === "saved") {
+    if (message.type === "snapshot") {
         message.id = saveID;
     }
     if (message.type === "marker") {
@@ -138,7 +138,7 @@ addEventListener("message", (event) => {
             listener("save", "");
         } else if (deferred?.length === 0) {
             const position = window.parley.previewPosition;
-            tell({type: "saved", state: position ? String(Math.round(position.at * 1e6)) : ""});
+            tell({type: "snapshot", state: position ? String(Math.round(position.at * 1e6)) : ""});
         }
         return;
     }

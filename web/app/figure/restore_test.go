@@ -54,7 +54,7 @@ func TestRestoreWithEveryEngine(t *testing.T) {
 			f.Do("pause", "")
 			f.Do("save", "")
 			want := describe(f)
-			f = restored(t, address, look, f.Last("saved", "state").(string))
+			f = restored(t, address, look, f.Last("snapshot", "state").(string))
 			pagetest.Expect(t, e.Name+" after "+command, describe(f), want)
 		}
 		f.Acted(f.MetricOf.RestoreAuthorRun)
@@ -75,9 +75,9 @@ func TestSaveDuringAnActionOrARestore(t *testing.T) {
 			e.From = append(later, e.From...)
 		}
 		f.Do("save", "")
-		final = f.Last("saved", "state").(string)
+		final = f.Last("snapshot", "state").(string)
 		for _, m := range f.Told {
-			if m["type"] != "saved" {
+			if m["type"] != "snapshot" {
 				continue
 			}
 			if state := m["state"].(string); !strings.Contains(state, "crash n2") || !strings.HasPrefix(state, "500000000 ") {

@@ -31,7 +31,7 @@ func (f *Figure) isAtStage(s stage) bool { return f.startup != nil && f.startup.
 // isRestoring reports whether a saved state has yet to replace what is shown.
 func (f *Figure) isRestoring() bool { return f.startup != nil && f.startup.saved != nil }
 
-// Restore makes the figure open paused in the state from a "saved" message. The state is ignored if it is empty or
+// Restore makes the figure open paused in the state from a "snapshot" message. The state is ignored if it is empty or
 // malformed, or if a run has already been shown.
 func (f *Figure) Restore(text string) {
 	if f.isAtStage(openingAuthorRun) {
