@@ -21,9 +21,10 @@ import (
 
 // web/static/files.js calls these functions:
 //
-//	parleyMake(frames, order)                                        makes a file; see makeFile
-//	parleyDraft(frames, site, code, example, static, local, format)  opens the editor of figures, see figureedit.New
-//	parleyEdit(what, value)                                          changes the figure in the editor, see Draft.HandleCommand
+//	parleyMake(frames, order)    makes a file; see makeFile
+//	parleyDraft(frames, site, code, example, static, local, format, look, moment)
+//	                             opens the editor of figures; see figureedit.New. look is a list of [name, value]
+//	parleyEdit(what, value)      changes the figure in the editor; see Draft.HandleCommand
 //
 // Frames and files are Uint8Arrays. parleyDraft and parleyEdit return an object that draft.js shows. After an error, a
 // function returns the message as a string.
@@ -76,7 +77,6 @@ func openEditor(args []js.Value) any {
 	linkCode := args[2].String()
 	scenarioName := args[3].String()
 
-	previous := editedFigure
 	run, _, err := view.DecodeFrames(framesOf(args[0]), presenter.For)
 	if err == nil {
 		editedFigure, err = figureedit.New(siteURL, linkCode, scenarioName, run)
@@ -86,7 +86,7 @@ func openEditor(args []js.Value) any {
 	}
 
 	editedFigure.Rasterize = rasterize
-	editedFigure.Resume(previous)
+	editedFigure.SetLook(paramsOf(args[7]))
 	editedFigure.IsStatic = args[4].Bool()
 	editedFigure.IsLocal = args[5].Bool()
 	editedFigure.HandleCommand("format", args[6].String())
@@ -104,7 +104,7 @@ func editorState(d *figureedit.Draft) any {
 		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
 		"known": d.HasCompleteSnippet(), "code": d.LinkCode(), "whole": d.OfflineAddress(),
 		"encoding": d.IsEncoding(), "picture": webworker.ArrayOf(d.File), "posterName": d.PosterName(),
-		"format": d.PictureFormat(),
+		"format": d.PictureFormat(), "look": d.Look(),
 	}
 }
 
@@ -116,6 +116,15 @@ func rasterize(d display.Drawing, w, h int, scale float64) *image.RGBA {
 	l.Place(d, display.Box{W: float64(w+1) / scale, H: float64(h+1) / scale})
 	pixels := js.Global().Call("parleyRasterize", webworker.ArrayOf(l.Encode()), w, h, scale)
 	return &image.RGBA{Pix: webworker.BytesOf(pixels), Stride: 4 * w, Rect: image.Rect(0, 0, w, h)}
+}
+
+// paramsOf copies an array of pairs of a name and a value.
+func paramsOf(pairs js.Value) map[string]string {
+	params := map[string]string{}
+	for i := range pairs.Length() {
+		params[pairs.Index(i).Index(0).String()] = pairs.Index(i).Index(1).String()
+	}
+	return params
 }
 
 // framesOf copies an array of Uint8Arrays.

@@ -9,9 +9,19 @@ let dialog;
 let now = {}; // the last answer of the editor
 let last; // a promise of the answer to the last question
 let here = 0; // the moment that the preview shows, ns
-let first = ""; // the link of the run when the editor was opened
 let words = {}; // what is said before there is a form
-let keeps = false; // the page opens the run with its new captions
+
+/**
+ * @typedef {object} Opening
+ * @property {string} look what the author has chosen before, as a query; "" for the defaults
+ * @property {number} moment the time that the page shows, ns
+ * @property {(code: string, look: string, isClosed: boolean) => void} changed is called after each edit, and on closing
+ */
+
+/** @type {Opening} */
+let opening;
+/** @type {[string, string]} the link code and the look that the page has */
+let kept;
 
 const sheet = document.createElement("link");
 sheet.rel = "stylesheet";
@@ -25,6 +35,10 @@ function ask(question) {
             return; // the author has closed the editor
         }
         if (answer.form) {
+            if (question.edit && (answer.code !== now.code || answer.look !== now.look)) {
+                kept = [answer.code, answer.look];
+                opening.changed(...kept, false);
+            }
             now = answer;
             show();
             return answer;
@@ -228,15 +242,9 @@ async function closed({target}) {
         return; // the editor is open again
     }
     shown = coming = null;
-    let focus = "share";
-    if (keeps && now.code && now.code !== first) {
-        focus = "ring"; // the page cannot share before it has opened the run
-        const [, ...moment] = location.hash.split("&");
-        location.hash = [now.code, ...moment].join("&");
-    }
-    document.getElementById(focus).focus();
+    document.getElementById("share").focus();
+    opening.changed(...kept, true);
     if (target.returnValue === "script") {
-        edit("suspend", "");
         location.hash = "do=edit-script";
     }
 }
@@ -293,7 +301,7 @@ function type(event) {
 
 // parleyDraft opens the editor with a run, see share.Outside. says has the texts "loading", "failed" and
 // "close".
-window.parleyDraft = (frames, site, code, example, own, isLocal, format, says) => {
+window.parleyDraft = (frames, site, code, example, own, isLocal, format, says, from = {look: "", moment: 0, changed() {}}) => {
     dialog = document.createElement("dialog");
     dialog.className = "draft";
     dialog.toggleAttribute("data-own", own);
@@ -306,9 +314,10 @@ window.parleyDraft = (frames, site, code, example, own, isLocal, format, says) =
     dialog.addEventListener("keydown", (event) => event.stopPropagation()); // the page has keys for the run
     document.body.append(dialog);
     dialog.showModal();
-    [first, keeps, words, moment] = [code.split("&")[0], own, says, ""];
+    [opening, kept, words, moment] = [from, [code.split("&")[0], from.look], says, ""];
     say(words.loading);
     // A server that stores no new runs is of no more use to a figure than a static copy.
     const isStatic = outside.refusesShortLinks || Boolean(document.querySelector("meta[name=parley-relay]"));
-    ask({draft: [frames, site, code, example, isStatic, isLocal, format]});
+    const look = [...new URLSearchParams(from.look)];
+    ask({draft: [frames, site, code, example, isStatic, isLocal, format, look, from.moment]});
 };

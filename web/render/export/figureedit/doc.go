@@ -2,6 +2,7 @@
 // program wasm/tools runs it in a worker, so the page does not contain it. draft.js shows its form.
 //
 //	draft.go     the figure, and what the author does to it ([Draft.HandleCommand])
+//	look.go      the look as a query, in which the page keeps it
 //	caption.go   captions: they are the markers of the recording
 //	snippet.go   what the author copies: HTML for the article, links for its text
 //	picture.go   the figure as an SVG, a PNG or a GIF

@@ -282,21 +282,6 @@ func TestTheFormOffersTheStagesOfTheRun(t *testing.T) {
 	}
 }
 
-func TestTheLookSurvivesEditingTheScript(t *testing.T) {
-	for _, c := range []struct{ command, until, want string }{
-		{"suspend", "90ms", "dark 90ms"}, {"suspend", "5s", "dark "}, {"copied", "90ms", " "},
-	} {
-		previous, d := newDraft(t), newDraft(t)
-		previous.HandleCommand("theme", "dark")
-		previous.HandleCommand("until", c.until)
-		previous.HandleCommand(c.command, "")
-		d.Resume(previous)
-		if got := d.look.Theme + " " + d.look.Until; got != c.want {
-			t.Errorf("after %s, the theme and the end are %q, want %q", c.command, got, c.want)
-		}
-	}
-}
-
 func TestTheExportCommandHasTheWholeFigure(t *testing.T) {
 	d := newDraft(t)
 	for _, edit := range [][2]string{{"title", "Mine"}, {"part flow", "yes"}, {"t", "30ms"}, {"until", "90ms"}, {"mode", "play"}, {"detail", "rounds"}} {
