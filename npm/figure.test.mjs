@@ -72,6 +72,42 @@ test("A figure is shown by the site that the author has named", () => {
     assert.equal(frame.src, "https://parley.example/embed?t=m3&s=raft-leader-crash");
 });
 
+test("A listener that sends a command hears each message once", () => {
+    const elements = page();
+    const window = new EventTarget();
+    globalThis.addEventListener = window.addEventListener.bind(window);
+    defineFigure("https://parley.example/");
+
+    const figures = ["first", "second"].map(() => {
+        const figure = new (elements.get("parley-play"))();
+        figure.attributes.set("src", "/s/raft-leader-crash").set("height", "400");
+        figure.setAttribute = () => {};
+        return figure;
+    });
+    const posted = [];
+    for (const figure of figures) {
+        figure.connectedCallback();
+        figure.start();
+        figure.frame.contentWindow = {postMessage: ({type}) => posted.push(type)};
+        figure.hear({type: "ready"});
+    }
+
+    for (const type of ["loading", "ready", "time", "marker", "action", "violation", "link", "error"]) {
+        for (const command of ["play", "pause", "seek", "step", "act", "link"]) {
+            let heardCount = 0;
+            const listener = () => ++heardCount < 5 && figures.map((figure) => figure.send({type: command}));
+            figures[0].addEventListener(`parley-${type}`, listener);
+            posted.length = 0;
+
+            const source = figures[0].frame.contentWindow;
+            const message = {origin: "https://parley.example", source, data: {parley: 1, type}};
+            window.dispatchEvent(Object.assign(new Event("message"), message));
+            figures[0].removeEventListener(`parley-${type}`, listener);
+            assert.deepEqual(posted, [command, command], `${command} in a listener for ${type}`);
+        }
+    }
+});
+
 test("The types know every message that docs/embed.md describes", async () => {
     const [types, manual] = await Promise.all(
         ["index.d.ts", "../docs/embed.md"].map((name) => readFile(new URL(name, import.meta.url), "utf8")),
