@@ -30,7 +30,7 @@ import (
 type Checker struct {
 	DefaultSite string                                // used for pages that name no site
 	Captions    io.Writer                             // receives the caption of the moment that each Goto names; may be nil
-	Warnings    io.Writer                             // receives a line for each action of a run that could not happen; may be nil
+	Warnings    io.Writer                             // receives a line for each skipped action and each hidden caption; may be nil
 	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
 	OnFigure    func(page, id string, run *Run) error // called for each figure of a page; may be nil
 
@@ -43,10 +43,10 @@ type Run struct {
 	links.Run
 	Look links.Look
 
-	end        consensus.Time    // where the recording or the scenario ends; 0: it has no end
-	err        error             // why the run cannot be shown
-	skipped    []*scenario.Error // its actions that could not happen
-	simulation *poster.Run       // is advanced only as far as the checks need
+	end        consensus.Time // where the recording or the scenario ends; 0: it has no end
+	err        error          // why the run cannot be shown
+	warnings   []error        // about its actions that could not happen, and its hidden captions
+	simulation *poster.Run    // is advanced only as far as the checks need
 }
 
 // Diagnostic is something in a page that is wrong.
@@ -93,14 +93,14 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 
 	addDiagnostic(p.programLine, c.checkProgram(ctx, p))
 
-	figures := map[string]*Run{}            // by ID; nil for a figure whose run cannot be checked
-	hasWarned := map[*scenario.Error]bool{} // a page may mention a run many times
+	figures := map[string]*Run{}  // by ID; nil for a figure whose run cannot be checked
+	hasWarned := map[error]bool{} // a page may mention a run many times
 	for i := range p.Mentions {
 		m := &p.Mentions[i]
 		run, err := c.checkMention(ctx, p, m)
 		addDiagnostic(m.Line, err)
 		if run != nil && c.Warnings != nil {
-			for _, warning := range run.skipped {
+			for _, warning := range run.warnings {
 				if !hasWarned[warning] {
 					hasWarned[warning] = true
 					fmt.Fprintln(c.Warnings, "warning:", formatAtLine(p.Name, m.Line, warning.Error()))
@@ -335,7 +335,14 @@ func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 	if r.simulation, err = poster.Open(&r.Script, poster.LocalBudget); err != nil {
 		return err
 	}
-	r.skipped, err = findSkipped(r.Script, r.end)
+
+	skipped, err := findSkipped(r.Script, r.end)
+	for _, action := range skipped {
+		r.warnings = append(r.warnings, action)
+	}
+	for _, sentence := range HiddenCaptions(r.Script.Markers) {
+		r.warnings = append(r.warnings, errors.New(sentence))
+	}
 	return err
 }
 

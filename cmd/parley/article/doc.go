@@ -6,6 +6,7 @@
 //	address.go   reads the addresses of runs and lessons
 //	load.go      reads files and web pages, with limits on size and time
 //	check.go     finds the mistakes of a page
+//	captions.go  finds captions that readers never see
 //	sites.go     finds figures that the page's script cannot play
 //	replay.go    runs a recording again
 package article
