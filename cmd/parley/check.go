@@ -42,7 +42,7 @@ exit status: 0 no errors, 1 a page cannot be read, 2 other errors, 4 a run does 
 
 // checkOptions are the flags of parley check, and the state that it keeps from one page to the next.
 type checkOptions struct {
-	verbose            bool
+	verbose, replace   bool
 	siteURL, posterDir string
 
 	usedPosterNames map[string]bool // in lower case
@@ -54,6 +54,7 @@ func newCheckFlags(o *checkOptions) *pflag.FlagSet {
 		"also print what readers see: the captions that a page refers to, and the text of lessons")
 	f.StringVar(&o.siteURL, "site", "", "base `URL` for short links that have no host")
 	f.StringVar(&o.posterDir, "posters", "", "write an SVG and a PNG image of each figure to `DIR`")
+	f.BoolVar(&o.replace, "replace", false, "let -posters replace images that you have edited")
 	return f
 }
 
@@ -251,7 +252,7 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 		return err
 	}
 
-	folder, err := readOutputFolder(o.posterDir, exportMarker)
+	folder, err := readOutputFolder(o.posterDir, exportMarker, o.replace)
 	if err != nil {
 		return err
 	}

@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"parley/cmd/parley/article"
 	"parley/consensus"
 	"parley/consensus/sim/replay/rerun"
 	"parley/server/links"
@@ -20,19 +22,20 @@ import (
 	"parley/web/render/picture/scene"
 )
 
-const exportUsage = `Writes a run to standard output as an image (svg, png or gif), a Mermaid sequence diagram, a journal (json, see
-"parley help events"), or a standalone page (html).
+const exportUsage = `Writes a run as an image (svg, png or gif), a Mermaid sequence diagram, a journal (json, see "parley help events"),
+or a standalone page (html). It goes to standard output, or with -o to a file, whose extension selects the format.
 LINK is a link to a run or a scenario, in any form: "#s=raft-figure-8", /s/raft-figure-8, or a full URL.
-FILE contains a link, a recording, a script, or the JSON that parley run prints; - is standard input.
+FILE contains a link, a recording, a script, an exported page, or the JSON that parley run prints; - is standard input.
 
 A standalone page is an embedded figure with everything it needs. It opens from disk and makes no network
 requests. The parameters of LINK control how it looks: /embed?s=NAME&mode=play. With -dir, several figures
 share one copy of the WebAssembly program. Without -dir, a comment at the top of the page contains the HTML
 for your article.
 
-With -dir, export all figures in one command, so that those with the same name get different files. The
-command says which files of an earlier export it replaced, and refuses to replace any others.
-It prints a snippet for each figure, to paste into your article. For a site generator, -path says where the
+With -dir, a figure is named after its title, or by -name. The command replaces a figure of that name only if it has
+the same run and look, or comes from the same FILE as last time. It replaces no file that you have edited. With -o, it
+replaces no file at all. -replace lifts these limits.
+With -dir, it prints a snippet for each figure, to paste into your article. For a site generator, -path says where the
 published site has DIR, and -snippet selects the syntax: mdx for Docusaurus, vue for VitePress. With those two, the site must
 load DIR/embed.js itself. docs/embed.md has the setup and the command for each generator.
 
@@ -60,6 +63,8 @@ type exportOptions struct {
 	export.Options
 	dir, siteURL            string
 	publicPath, snippetForm string
+	outFile, name           string
+	replace                 bool
 }
 
 var exportFormats = slices.Concat(export.Formats, []string{formatPage})
@@ -74,6 +79,9 @@ func newExportFlags(o *exportOptions) *pflag.FlagSet {
 	f.StringVar(&o.Detail, "detail", "", "`LEVEL` of a flow image: messages, rounds (default: as many messages as fit)")
 	f.StringVar(&o.Theme, "theme", "", "color `THEME` of the image: "+strings.Join(export.Themes, ", "))
 	f.StringVar(&o.dir, "dir", "", "write the pages (html) of several runs to `DIR`")
+	f.StringVarP(&o.outFile, "output", "o", "", "write to `FILE`, in the format of its extension")
+	f.StringVar(&o.name, "name", "", "`NAME` of a page's files, and of its id (default: from the title)")
+	f.BoolVar(&o.replace, "replace", false, "replace another figure of that name, or files that you have edited")
 	f.StringVar(&o.publicPath, "path", "",
 		"`PATH` of -dir on the published site, such as /blog/figures (default: beside the article)")
 	f.StringVar(&o.snippetForm, "snippet", "", "`SYNTAX` of what -dir prints: "+strings.Join(snippet.ElementForms, ", ")+" (default: html)")
@@ -86,6 +94,9 @@ func newExportFlags(o *exportOptions) *pflag.FlagSet {
 }
 
 func (o *exportOptions) run(ctx context.Context, c *invocation) error {
+	if err := o.chooseFormat(c.flags.Changed("format")); err != nil {
+		return wrongUsage(err)
+	}
 	if !slices.Contains(exportFormats, o.Format) {
 		return wrongUsage(fmt.Errorf("-format must be one of %s, not %q", strings.Join(exportFormats, ", "), o.Format))
 	}
@@ -95,8 +106,8 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	if o.Format == formatPage {
 		return o.exportPages(ctx, c)
 	}
-	if o.dir != "" || o.siteURL != "" {
-		return wrongUsage(errors.New("-dir and -site require -format html"))
+	if o.dir != "" || o.siteURL != "" || o.name != "" {
+		return wrongUsage(errors.New("-dir, -name and -site require -format html"))
 	}
 	if err := o.Check(); err != nil {
 		return wrongUsage(err)
@@ -106,7 +117,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	if err := src.checkReproducible(ctx); err != nil {
+	if err := src.checkExportable(ctx, c.stderr); err != nil {
 		return err
 	}
 
@@ -115,7 +126,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	exported, err := export.Make(ctx, &src.recording.Script, o.endOf(src), o.Options)
 	switch {
 	case err == nil:
-		_, err = c.stdout.Write(exported)
+		err = o.writeResult(c, exported)
 	case ctx.Err() == nil: // it was not interrupted, so the input is wrong
 		err = wrongInput(err)
 	}
@@ -169,6 +180,14 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 	if !isPicture || canMove || o.View == "timeline" || scene.HasFlow(o.View) { // other pictures show only one moment
 		o.Until = cmp.Or(o.Until, look.Until)
 	}
+}
+
+// checkExportable is like checkReproducible, and also warns about captions that no reader would see.
+func (s *source) checkExportable(ctx context.Context, warnings io.Writer) error {
+	for _, sentence := range article.HiddenCaptions(s.recording.Script.Markers) {
+		fmt.Fprintf(terminalWriter{warnings}, "warning: %s: %s\n", s.displayName, sentence)
+	}
+	return s.checkReproducible(ctx)
 }
 
 // checkReproducible returns an error if the source is a recording that this program replays differently. That can happen

@@ -3,7 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
-	"encoding/json"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,22 +15,23 @@ import (
 	"strings"
 )
 
-// outputFolder is a folder that a command shares with its user. A marker file in it lists the files that the command
-// wrote, as a JSON array. The command replaces and deletes no others, and follows no symbolic link inside the folder.
+// outputFolder is a folder that a command shares with its user. Its [marker] tells the command's files from those that the
+// user has added or edited. Symbolic links never lead a command out of the folder.
 //
 // Names of files are relative to the folder, with slashes.
 type outputFolder struct {
-	dir, marker string
-	hasMarker   bool
-	owned       map[string]bool // the names in the marker
+	dir, markerName string
+	marker          marker
+	hasMarker       bool
+	mayReplace      bool // -replace: the user's files get no protection
 }
 
 // readOutputFolder reads the marker of a folder. Neither has to exist.
-func readOutputFolder(dir, marker string) (*outputFolder, error) {
+func readOutputFolder(dir, markerName string, mayReplace bool) (*outputFolder, error) {
 	// filepath.Join cleans its result, so without this, "missing/.." would be checked as one folder and written as another.
-	f := &outputFolder{dir: filepath.Clean(dir), marker: marker, owned: map[string]bool{}}
+	f := &outputFolder{dir: filepath.Clean(dir), markerName: markerName, marker: newMarker(), mayReplace: mayReplace}
 
-	content, err := os.ReadFile(f.path(marker))
+	content, err := os.ReadFile(f.path(markerName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
 	}
@@ -38,55 +39,59 @@ func readOutputFolder(dir, marker string) (*outputFolder, error) {
 		return nil, wrongInput(err)
 	}
 
-	var names []string
-	err = json.Unmarshal(content, &names)
-	if err != nil || slices.ContainsFunc(names, leavesFolder) {
-		return nil, wrongInput(fmt.Errorf("%s is not a list of files in its folder; choose a new folder", f.path(marker)))
+	if f.marker, err = parseMarker(content); err != nil {
+		return nil, wrongInput(fmt.Errorf("cannot read %s: %w; choose a new folder", f.path(markerName), err))
 	}
-
 	f.hasMarker = true
-	for _, name := range names {
-		f.owned[name] = true
-	}
 	return f, nil
-}
-
-func leavesFolder(name string) bool {
-	_, err := filepath.Localize(name)
-	return err != nil
 }
 
 func (f *outputFolder) path(name string) string { return filepath.Join(f.dir, name) }
 
-// write adds files to the folder, and returns the paths of those that had other content before. If a file of the
-// user is in the way, it writes nothing. An interrupted write can be repeated.
+// write adds files to the folder, and returns the paths of those that had other content before.
 func (f *outputFolder) write(ctx context.Context, files map[string][]byte) (replaced []string, err error) {
-	var changed []string
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		exists, err := f.hasFile(name)
-		if err != nil {
-			return nil, err
+	return f.update(ctx, files, nil)
+}
+
+// mirror is like write, but also deletes the command's other files.
+func (f *outputFolder) mirror(ctx context.Context, files map[string][]byte) error {
+	var stale []string
+	for _, name := range slices.Sorted(maps.Keys(f.marker.Files)) {
+		if _, ok := files[name]; !ok {
+			stale = append(stale, name)
 		}
-		if exists {
-			old, err := os.ReadFile(f.path(name))
-			switch {
-			case err != nil:
-				return nil, err
-			case bytes.Equal(old, files[name]):
-				continue
-			case !f.owned[name]:
-				return nil, f.inTheWay(name)
-			}
-			replaced = append(replaced, f.path(name))
-		}
-		changed = append(changed, name)
+	}
+	_, err := f.update(ctx, files, stale)
+	return err
+}
+
+// update writes files and deletes the stale ones. If that would destroy a file of the user, it changes nothing.
+// An interrupted update can be repeated.
+func (f *outputFolder) update(ctx context.Context, files map[string][]byte, stale []string) (replaced []string, err error) {
+	if err := os.MkdirAll(f.dir, 0o755); err != nil {
+		return nil, err
+	}
+	root, err := os.OpenRoot(f.dir)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+
+	f.addMissingHashes(root)
+	changed, replaced, err := f.planWrites(root, files)
+	if err != nil {
+		return nil, err
+	}
+	deleted, err := f.planDeletions(root, stale)
+	if err != nil {
+		return nil, err
 	}
 
 	// The marker comes first, so that the next run recognizes the files that an interrupted one left.
 	for _, name := range changed {
-		f.owned[name] = true
+		f.marker.Files[name] = append(f.marker.Files[name], hashOf(files[name]))
 	}
-	if err := f.saveMarker(); err != nil {
+	if err := f.saveMarker(root); err != nil {
 		return nil, err
 	}
 
@@ -94,77 +99,133 @@ func (f *outputFolder) write(ctx context.Context, files map[string][]byte) (repl
 		if ctx.Err() != nil {
 			return nil, errInterrupted
 		}
-		if err := replaceFile(f.path(name), files[name]); err != nil {
+		if err := f.replaceFile(root, name, files[name]); err != nil {
 			return nil, err
 		}
 	}
-	return replaced, nil
-}
-
-// deleteAllBut deletes the command's files that are not in keep, and the folders that this leaves empty.
-func (f *outputFolder) deleteAllBut(keep map[string][]byte) error {
-	for name := range f.owned {
-		if _, ok := keep[name]; ok {
-			continue
-		}
-		delete(f.owned, name)
-
-		isHidden := strings.Contains("/"+name, "/.") // whatever a marker says, .git stays
-		if _, err := f.hasFile(name); err != nil || isHidden {
-			continue
-		}
-		if err := os.Remove(f.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		for parent := path.Dir(name); parent != "."; parent = path.Dir(parent) {
-			_ = os.Remove(f.path(parent)) // fails unless the folder is empty
+	for _, name := range deleted {
+		if err := removeWithEmptyParents(root, name); err != nil {
+			return nil, err
 		}
 	}
-	return f.saveMarker()
+
+	for name, content := range files {
+		if _, isOwn := f.marker.Files[name]; isOwn {
+			f.marker.Files[name] = []string{hashOf(content)}
+		}
+	}
+	for _, name := range stale {
+		delete(f.marker.Files, name)
+	}
+	return replaced, f.saveMarker(root)
 }
 
-// hasFile reports whether a regular file exists. It is an error if something else has its name, or if one of its
-// parents is not a real folder.
-func (f *outputFolder) hasFile(name string) (bool, error) {
-	prefix := ""
-	for element := range strings.SplitSeq(name, "/") {
-		prefix = path.Join(prefix, element)
-		info, err := os.Lstat(f.path(prefix))
+// addMissingHashes takes the files that the marker lists without a hash as they are, so that later edits are noticed.
+func (f *outputFolder) addMissingHashes(root *os.Root) {
+	for name, hashes := range f.marker.Files {
+		if len(hashes) > 0 {
+			continue
+		}
+		if content, err := readRegularFile(root, name); err == nil {
+			f.marker.Files[name] = []string{hashOf(content)}
+		} else {
+			delete(f.marker.Files, name)
+		}
+	}
+}
+
+// planWrites returns the names of the files that have to be written, and the paths of those among them that exist.
+func (f *outputFolder) planWrites(root *os.Root, files map[string][]byte) (changed, replaced []string, err error) {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		old, err := readRegularFile(root, name)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			return false, nil
 		case err != nil:
-			return false, err
-		case prefix == name && !info.Mode().IsRegular(), prefix != name && !info.IsDir():
-			return false, f.inTheWay(prefix)
+			return nil, nil, wrongInput(fmt.Errorf("something is in the way of %s: %w; move it, or choose another folder",
+				f.path(name), withoutPath(err)))
+		case bytes.Equal(old, files[name]):
+			continue
+		default:
+			if err := f.checkUnedited(name, old); err != nil {
+				return nil, nil, err
+			}
+			replaced = append(replaced, f.path(name))
 		}
+		changed = append(changed, name)
 	}
-	return true, nil
+	return changed, replaced, nil
 }
 
-func (f *outputFolder) inTheWay(name string) error {
-	return wrongInput(fmt.Errorf("%s is in the way, and this command did not write it; move it, or choose another folder", f.path(name)))
+// planDeletions returns those of the stale files that have to be deleted.
+func (f *outputFolder) planDeletions(root *os.Root, stale []string) (deleted []string, err error) {
+	for _, name := range stale {
+		old, err := readRegularFile(root, name)
+		isHidden := strings.Contains("/"+name, "/.") // whatever a marker says, .git stays
+		if err != nil || isHidden {
+			continue
+		}
+		if err := f.checkUnedited(name, old); err != nil {
+			return nil, err
+		}
+		deleted = append(deleted, name)
+	}
+	return deleted, nil
 }
 
-// saveMarker replaces the marker atomically.
-func (f *outputFolder) saveMarker() error {
-	names := slices.Sorted(maps.Keys(f.owned))
-	content, _ := json.MarshalIndent(names, "", "\t") // strings can always be encoded
-
-	temporary := f.path(f.marker + ".new")
-	if err := replaceFile(temporary, append(content, '\n')); err != nil {
-		return err
+// checkUnedited returns an error if a file is not as the command wrote it, unless -replace was given.
+func (f *outputFolder) checkUnedited(name string, content []byte) error {
+	hashes, isOwn := f.marker.Files[name]
+	switch {
+	case f.mayReplace || slices.Contains(hashes, hashOf(content)):
+		return nil
+	case isOwn:
+		return wrongInput(fmt.Errorf("%s has been edited, so nothing was written; pass -replace to discard the edits", f.path(name)))
 	}
-	return os.Rename(temporary, f.path(f.marker))
+	return wrongInput(fmt.Errorf("%s is in the way, and this command did not write it; move it, or pass -replace to overwrite it",
+		f.path(name)))
 }
 
-// replaceFile creates a file and its folder. It removes the old file first, so that it never writes through a link.
-func replaceFile(file string, content []byte) error {
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+// readRegularFile returns the content of a file. It is an error if a folder or a symbolic link has its name.
+func readRegularFile(root *os.Root, name string) ([]byte, error) {
+	info, err := root.Lstat(name)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() {
+		return nil, errors.New("a folder or a symbolic link has that name")
+	}
+	return root.ReadFile(name)
+}
+
+func (f *outputFolder) saveMarker(root *os.Root) error {
+	return f.replaceFile(root, f.markerName, f.marker.encode())
+}
+
+// replaceFile creates a file and its folder. It replaces the file atomically, because half of one would look like an edit.
+func (f *outputFolder) replaceFile(root *os.Root, name string, content []byte) error {
+	if err := root.MkdirAll(path.Dir(name), 0o755); err != nil {
 		return err
 	}
-	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+
+	temporary := f.markerName + "." + rand.Text()
+	err := root.WriteFile(temporary, content, 0o644)
+	if err == nil {
+		err = root.Rename(temporary, name)
+	}
+	if err != nil {
+		_ = root.Remove(temporary)
+		return fmt.Errorf("write %s: %w", f.path(name), withoutPath(err))
+	}
+	return nil
+}
+
+// removeWithEmptyParents deletes a file, and the folders that this leaves empty.
+func removeWithEmptyParents(root *os.Root, name string) error {
+	if err := root.Remove(name); err != nil {
 		return err
 	}
-	return os.WriteFile(file, content, 0o644)
+	for parent := path.Dir(name); parent != "."; parent = path.Dir(parent) {
+		_ = root.Remove(parent + "/") // fails unless it is an empty folder
+	}
+	return nil
 }

@@ -55,10 +55,7 @@ func publish(ctx context.Context, dir, content string, names ...string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := folder.write(ctx, files); err != nil {
-		return err
-	}
-	return folder.deleteAllBut(files)
+	return folder.mirror(ctx, files)
 }
 
 func mustPublish(t *testing.T, dir, content string, names ...string) {
@@ -91,13 +88,71 @@ func TestAnUpdateTouchesOnlyItsOwnFiles(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedUpdateCanBeRepeated(t *testing.T) {
+func TestAnUpdateKeepsEditedFiles(t *testing.T) {
+	for _, edited := range []string{"index.html", "stale/page.html"} {
+		dir := t.TempDir()
+		mustPublish(t, dir, "1\n", "a", "index.html", "stale/page.html")
+		files := map[string]string{"a": "1\r\n", "index.html": "1\n", "stale/page.html": "1\n"} // a checkout on Windows is no edit
+		files[edited] += "mine"
+		writeFiles(t, dir, files)
+
+		err := publish(t.Context(), dir, "2", "a", "index.html")
+		if err == nil || !strings.Contains(err.Error(), filepath.FromSlash(edited)+" has been edited") || !strings.Contains(err.Error(), "-replace") {
+			t.Errorf("with an edit of %s: %v", edited, err)
+		}
+		mustHold(t, dir, files)
+
+		folder, err := (&siteOptions{replace: true}).readFolder(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := folder.mirror(t.Context(), map[string][]byte{"index.html": []byte("2")}); err != nil {
+			t.Fatal(err)
+		}
+		mustHold(t, dir, map[string]string{"index.html": "2"})
+	}
+}
+
+// Going back to what an earlier run wrote is an edit too.
+func TestOnlyTheLatestContentCountsAsUnedited(t *testing.T) {
 	dir := t.TempDir()
-	mustPublish(t, dir, "1", "old")
-	if err := publish(canceled(t), dir, "2", "a", "b"); !errors.Is(err, errInterrupted) {
+	mustPublish(t, dir, "1", "a")
+	mustPublish(t, dir, "2", "a")
+	writeFiles(t, dir, map[string]string{"a": "1"})
+	if publish(t.Context(), dir, "3", "a") == nil {
+		t.Error("the file was replaced")
+	}
+}
+
+func TestAMarkerWithoutHashesGetsThem(t *testing.T) {
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{exportMarker: `["a", "b", "gone"]`, "a": "1", "b": "1"})
+	write := func(name string) error {
+		folder, err := readOutputFolder(dir, exportMarker, false)
+		if err == nil {
+			_, err = folder.write(t.Context(), map[string][]byte{name: []byte("2")})
+		}
+		return err
+	}
+
+	if err := write("a"); err != nil {
 		t.Fatal(err)
 	}
-	writeFiles(t, dir, map[string]string{"a": "half", "b": "half", siteMarker + ".new": "["})
+	writeFiles(t, dir, map[string]string{"b": "edited", "gone": "mine"})
+	for _, name := range []string{"b", "gone"} {
+		if write(name) == nil {
+			t.Errorf("%s was replaced", name)
+		}
+	}
+}
+
+func TestAnInterruptedUpdateCanBeRepeated(t *testing.T) {
+	dir := t.TempDir()
+	mustPublish(t, dir, "1", "old", "a", "c")
+	if err := publish(canceled(t), dir, "2", "a", "b", "c"); !errors.Is(err, errInterrupted) {
+		t.Fatal(err)
+	}
+	writeFiles(t, dir, map[string]string{"a": "2", "b": "2"})
 
 	mustPublish(t, dir, "3", "a")
 	mustHold(t, dir, map[string]string{"a": "3"})
@@ -109,17 +164,15 @@ func TestMarkersAndLinksLeadNowhere(t *testing.T) {
 	mine := map[string]string{"home/file": "mine", "site/.git/HEAD": "mine", "site/course/file": "mine"}
 	writeFiles(t, root, mine)
 	symlink(t, "../home", filepath.Join(dir, "outside"))
-	symlink(t, "course", filepath.Join(dir, "inside"))
 	symlink(t, "../home/file", filepath.Join(dir, "link"))
-	symlink(t, "../home/file", filepath.Join(dir, siteMarker+".new"))
 
 	absolute := filepath.ToSlash(filepath.Join(root, "home/file"))
-	for _, name := range []string{"../home/file", absolute, "", ".", "course", ".git/HEAD", "outside/file", "inside/file", "link"} {
+	for _, name := range []string{"../home/file", absolute, "", ".", "course", ".git/HEAD", "outside/file", "link"} {
 		writeFiles(t, dir, map[string]string{siteMarker: `["` + name + `"]`})
 		_ = publish(t.Context(), dir, "") // it may refuse the marker, or ignore the name
 		mustHold(t, root, mine)
 	}
-	for _, name := range []string{"outside/file", "outside/new", "inside/file", "link"} {
+	for _, name := range []string{"outside/file", "outside/new", "link"} {
 		writeFiles(t, dir, map[string]string{siteMarker: `["` + name + `"]`})
 		if err := publish(t.Context(), dir, "site", name); err == nil {
 			t.Errorf("%s was written", name)
@@ -146,7 +199,7 @@ func TestExportReplacesOnlyItsOwnFiles(t *testing.T) {
 	if r := export("", "/embed?s=raft-figure-8&t=m1"); r.status != statusOK || r.stderr != "" {
 		t.Errorf("the first export: %+v", r)
 	}
-	r = export("", "/embed?s=raft-figure-8&t=m3")
+	r = export("", "-replace", "/embed?s=raft-figure-8&t=m3")
 	figure := filepath.Join(dir, "raft-figure-8")
 	if r.status != statusOK || r.stderr != "Replaced "+figure+".html\nReplaced "+figure+".phone.svg\nReplaced "+figure+".svg\n" {
 		t.Errorf("the second export: %+v", r)

@@ -25,20 +25,24 @@ const siteUsage = `Writes the whole site to DIR as static files. The folder work
 GitHub Pages. Only live rooms and short links need a server; -relay names one.
 DIR must be new, empty, or written by this command; hidden files such as .git, and a CNAME file, don't count.
 The file .parley-site in DIR lists what the command wrote. A later run replaces or deletes only those
-files, and writes nothing if one of yours is in the way. See docs/hosting.md.
+files. Without -replace, it writes nothing if you have edited one, or if one of yours is in the way. See docs/hosting.md.
 `
 
 // siteMarker is the file in which parley site lists the files that it wrote.
 const siteMarker = ".parley-site"
 
 // siteOptions are the flags of parley site.
-type siteOptions struct{ siteURL, relayURL, contentDir string }
+type siteOptions struct {
+	siteURL, relayURL, contentDir string
+	replace                       bool
+}
 
 func newSiteFlags(o *siteOptions) *pflag.FlagSet {
 	f := newFlags("site")
 	siteURLFlag(f, &o.siteURL, "url", "public `URL` of the site; only link previews need it")
 	siteURLFlag(f, &o.relayURL, "relay", "`URL` of a Parley server or Worker, for live rooms and short links")
 	f.StringVar(&o.contentDir, "content", "", "`DIR` with your own lessons and questions, which are checked and added")
+	f.BoolVar(&o.replace, "replace", false, "also replace or delete files that you have edited")
 	return f
 }
 
@@ -74,10 +78,7 @@ func (o *siteOptions) run(ctx context.Context, c *invocation) error {
 	fmt.Fprintln(c.stderr, "Writing the files")
 	maps.Copy(files, pages.WithFiles(scenarios).Static(o.siteURL, o.relayURL))
 	files[".nojekyll"] = nil // GitHub Pages then publishes the files as they are
-	if _, err := folder.write(ctx, files); err != nil {
-		return err
-	}
-	if err := folder.deleteAllBut(files); err != nil {
+	if err := folder.mirror(ctx, files); err != nil {
 		return err
 	}
 
@@ -124,7 +125,7 @@ func (o *siteOptions) readFolder(dir string) (*outputFolder, error) {
 		return nil, wrongInput(fmt.Errorf("%s is inside the lessons' folder %s; choose a folder elsewhere", dir, o.contentDir))
 	}
 
-	folder, err := readOutputFolder(dir, siteMarker)
+	folder, err := readOutputFolder(dir, siteMarker, o.replace)
 	if err != nil || folder.hasMarker {
 		return folder, err
 	}
