@@ -322,7 +322,7 @@ func TestExtendedFiles(t *testing.T) {
 	open(q, write("trace.jsonl", journal))
 	q.WaitText("#notices", "parley link")
 	q.drop(write("notes.txt", "a won\nb lost\n"))
-	q.WaitText("#notices", "recordings, scripts and .wasm")
+	q.WaitText("#notices", "opens its own recordings")
 	q.WaitFor(tick)
 	q.drop(write("script.txt", "nods 3\nat 1s crash n1\n"))
 	q.WaitText("#notices", "unknown word")

@@ -64,6 +64,10 @@ func (b *browser) listenFiles() {
 		switch args[0].String() {
 		case "text":
 			b.page.OpenFile(args[1].String())
+		case "page":
+			b.page.OpenFigure(args[1].String(), args[2].String())
+		case "large page":
+			b.page.Refuse(texts.Get("link.file.large"))
 		case "engine":
 			b.page.EngineDialog.OpenFile(args[1].String(), engineFileOf(args[2]))
 		case "large engine":

@@ -125,10 +125,20 @@ func (o *outside) ExportFile(frames [][]byte, request share.ExportRequest, done 
 	}, request.FileName, request.MediaType, texts.Get("export.no-tools"))
 }
 
-func (o *outside) OpenFigureEditor(frames [][]byte, site, linkCode, scenarioName string, isOwnRun, isLocal bool, pictureFormat string) {
-	o.Call("draft", arraysOf(frames), site, linkCode, scenarioName, isOwnRun, isLocal, pictureFormat, map[string]any{
-		"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close"),
+func (o *outside) OpenFigureEditor(r share.EditorRequest) {
+	var changed js.Func
+	changed = callback.Func(func(args []js.Value) {
+		if isClosed := args[2].Bool(); isClosed { // each edit has been reported before
+			changed.Release()
+		} else if r.OnEdit != nil {
+			r.OnEdit(args[0].String(), args[1].String())
+		}
+		o.browser.afterInput()
 	})
+
+	says := map[string]any{"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close")}
+	opening := map[string]any{"look": r.Look, "moment": int64(r.Moment), "changed": changed}
+	o.Call("draft", arraysOf(r.Frames), r.SiteURL, r.LinkCode, r.ScenarioName, r.OnEdit != nil, r.IsLocal, r.PictureFormat, says, opening)
 }
 
 func (o *outside) SendEngine(digest uint64, name string, file []byte) {

@@ -218,7 +218,7 @@ func TestSharingUsesTheServersAddress(t *testing.T) {
 	qr := p.Screen().Sharing.QRAddress
 	rows := p.Rows()
 	p.Share.OpenFigureEditor(true)
-	for _, address := range []string{rows["link"], rows["short"], qr, out.Draft.Site} {
+	for _, address := range []string{rows["link"], rows["short"], qr, out.Draft.SiteURL} {
 		if !strings.HasPrefix(address, out.Sites[0]) || p.Share.WhyUnreachable() != "" {
 			t.Errorf("others get %q, with the warning %q", address, p.Share.WhyUnreachable())
 		}

@@ -8,4 +8,5 @@
 //	site.go      the address under which others reach the site
 //	lesson.go    a step of a lesson, which is offered instead of a run, or of a walkthrough
 //	file.go      pictures and traces as files
+//	editor.go    opening the editor of figures
 package share

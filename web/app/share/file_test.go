@@ -23,8 +23,8 @@ type downloads struct {
 
 func (d *downloads) SaveFile(_, _, text string) { d.given = append(d.given, text) }
 
-func (d *downloads) OpenFigureEditor(_ [][]byte, _, code, _ string, _, _ bool, _ string) {
-	d.given = append(d.given, code)
+func (d *downloads) OpenFigureEditor(request EditorRequest) {
+	d.given = append(d.given, request.LinkCode)
 }
 
 func (d *downloads) ExportFile(_ [][]byte, order ExportRequest, done func(why string)) {
@@ -33,6 +33,7 @@ func (d *downloads) ExportFile(_ [][]byte, order ExportRequest, done func(why st
 
 func newDownloads() (*Share, *downloads) {
 	s, b := newShare()
+	s.FollowEditor = func() EditHandler { return nil }
 	d := &downloads{browser: b}
 	s.Platform = d
 	s.player.Sides[0].Run.Open(&spec.Protocol{}, &consensus.MachineInfo{}, scenario.Defaults(), presenter.For)

@@ -2,6 +2,7 @@ package share
 
 import (
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/replay"
@@ -22,9 +23,11 @@ const (
 // The worker runs it again and compares what happens with what was recorded.
 type Origin struct {
 	Address             string // the part of a link after the #, or the text of a recording
-	IsFile              bool   // Address is the text of a recording
+	IsFile              bool   // Address is the text of a recording, or the link in the page of a figure
 	ChangedBeforeReload bool
 	StageBeforeReload   scenario.Stage // overrides the view of Address; "" if the page was not reloaded
+	Look                string         // becomes Share.Look when the run is opened
+	OpensEditor         bool           // the editor of figures opens when the run is shown
 
 	LinkInfo frame.Linked // what the worker has read from Address
 	Script   string       // the script of the unchanged run; "" until it is open
@@ -39,7 +42,7 @@ type Origin struct {
 // because the rest of that text can be anything.
 func (o *Origin) Scenario() string {
 	address, err := replay.ParseAddress(o.Address)
-	if err != nil || o.IsFile {
+	if err != nil || strings.Contains(o.Address, "\n") {
 		return ""
 	}
 	return address.Scenario

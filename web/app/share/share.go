@@ -38,12 +38,8 @@ type Platform interface {
 	// ExportFile makes a file of the run in the frames, and offers it for download. done gets the reason
 	// for a failure, or "".
 	ExportFile(frames [][]byte, request ExportRequest, done func(why string))
-	// OpenFigureEditor opens the editor of figures (package figureedit) with a run. scenarioName is "" unless the run is in
-	// the library of scenarios. If isOwnRun is true, the page opens the run with its new captions when the editor is
-	// closed. The figure's addresses begin with siteURL, which others cannot reach if isLocal is true.
-	// linkCode may be followed by a view parameter.
-	// pictureFormat is that of the picture to show first, or "" to make a figure for an article.
-	OpenFigureEditor(frames [][]byte, siteURL, linkCode, scenarioName string, isOwnRun, isLocal bool, pictureFormat string)
+	// OpenFigureEditor opens the editor of figures (package figureedit).
+	OpenFigureEditor(request EditorRequest)
 }
 
 // Share is the dialog that offers the run to others. It also holds the origin of the run.
@@ -53,6 +49,7 @@ type Share struct {
 	Lesson         *Lesson        // the lesson that is offered instead of the run; nil: none
 	Walkthrough    *Walkthrough   // the one that is open; nil: none
 	Title          string         // the title of the run
+	Look           string         // how the run is shown as a figure, as a URL query that the editor reads; "" for the defaults
 	TitleField     forms.Field    // the title as it is being typed
 	SideIndex      int            // the side whose run is offered; 0 unless two runs are compared
 	Stage          scenario.Stage // the picture that links and figures show
@@ -69,6 +66,9 @@ type Share struct {
 
 	Sites      []string // the addresses of the server that other devices reach, the best one first; nil: not known yet
 	ChosenSite string   // one of them; "" for the first
+
+	// FollowEditor is called when the editor of figures opens with the visitor's own run. Its result receives the edits.
+	FollowEditor func() EditHandler
 
 	player       *player.Player
 	storage      player.Storage
@@ -97,8 +97,11 @@ func (s *Share) markersOf(side *player.Side) []scenario.Marker {
 const titleBytesMax = 120
 
 // OpenForRun opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
-// bar shows the link, except in a comparison, of which a reload would then lose one side.
-func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
+// bar shows the link, unless a reload would then lose one side of a comparison, or the look of a figure.
+func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) { s.openForRun(until, isOwnRun, nil) }
+
+// openForRun is like OpenForRun, and calls then, unless that is nil, when the link is ready.
+func (s *Share) openForRun(until consensus.Time, isOwnRun bool, then func()) {
 	s.IsOpen = true
 	s.Lesson = nil
 	s.HasLink = false
@@ -107,6 +110,7 @@ func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
 	s.FindSites(func() {
 		if s.IsOpen { // otherwise the run may have changed, and the address bar would get a link that ends too early
 			s.makeLink(until, isOwnRun, firstLink)
+			s.afterRenewal = then
 		}
 	})
 }
@@ -130,7 +134,7 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 		}
 		s.Link, s.HasLink = f, true
 		s.IsShortening = false
-		if s.Platform != nil && f.FitsInLink && isOwnRun && !s.player.IsComparing() {
+		if s.Platform != nil && f.FitsInLink && isOwnRun && !s.player.IsComparing() && s.Look == "" {
 			s.showLinkInAddressBar(isRenewal)
 		}
 		if s.isRenewing && s.ShortLink != "" {
@@ -233,22 +237,6 @@ func (s *Share) shorten() {
 	}
 	s.IsShortening, s.ShortLinkError = true, ""
 	s.Platform.Shorten(code, func(id, why string) { done(s.Server(), id, why) })
-}
-
-// OpenFigureEditor opens the editor of figures, and closes the dialog.
-func (s *Share) OpenFigureEditor(isOwnRun bool) { s.openEditor(isOwnRun, "") }
-
-// OpenPictureEditor is like OpenFigureEditor, but the editor shows a picture and saves it as a file.
-func (s *Share) OpenPictureEditor(isOwnRun bool) { s.openEditor(isOwnRun, "svg") }
-
-func (s *Share) openEditor(isOwnRun bool, pictureFormat string) {
-	s.whenRenewed(func() {
-		s.IsOpen = false
-		reopensRun := isOwnRun && !s.player.IsComparing() // that would end the comparison
-		code := s.Link.Code + s.Stage.LinkParameter()
-		isLocal := s.WhyUnreachable() != ""
-		s.Platform.OpenFigureEditor(s.encodeRun(s.Side()), s.Site(), code, s.ScenarioName(), reopensRun, isLocal, pictureFormat)
-	})
 }
 
 // Copy copies an item of the dialog. If the title has just changed, it waits until the item has the new title.

@@ -82,7 +82,7 @@ func (e *ScriptEditor) Run() {
 	e.check(frame.CheckScript{Text: e.Text, ListsSkipped: true}, func(checked frame.ScriptChecked) {
 		if checked.Why == "" {
 			e.script, e.IsEdited = checked.Canonical, false
-			e.ws.OpenText(e.Text)
+			e.ws.OpenEditedScript(e.Text, checked.Canonical)
 			e.Open = !e.ws.Narrow || len(e.Warnings) > 0 // on a phone, the dialog would hide the run
 		}
 	})

@@ -125,13 +125,13 @@ func (w *Workspace) keepsClicks() bool {
 func (w *Workspace) ApplyAct(a Act) { w.InTurn(func() { w.Mode.ApplyAct(a) }) }
 
 // HandOver calls move, which begins to move the open run into a room or back. Unlike when another run is opened, the undo
-// history and the waiting requests and clicks stay. The handover ends when the visitor can edit the run again.
+// history, the look, and the waiting requests and clicks stay. The handover ends when the visitor can edit the run again.
 func (w *Workspace) HandOver(move func()) {
 	restoreHistory := w.History.Checkpoint()
-	clicks := w.clicks
+	clicks, look := w.clicks, w.Share.Look
 	move()
 	restoreHistory()
-	w.clicks = clicks
+	w.clicks, w.Share.Look = clicks, look
 	w.clicks.isHandover = true
 }
 

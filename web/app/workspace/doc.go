@@ -19,6 +19,7 @@
 //	open.go          opening and replacing runs, and what waits for them
 //	newrun.go        new runs
 //	link.go          runs from links and files
+//	figure.go        runs from exported pages, and the edits of their figures
 //	address.go       the address bar and sharing
 //	compare.go       a second run beside the first
 //	replay.go        the same faults again with other settings

@@ -56,7 +56,7 @@ func (h *History) reviseTo(v Version, a arrival, commit func()) {
 		OnAccepted: func() {
 			w.expectRun(a)
 			commit()
-			h.branch = v.branch
+			h.branch, w.Share.Look = v.branch, v.look
 		},
 	})
 }
@@ -86,11 +86,13 @@ func (h *History) NoteRevision(script string) (treatAsFork func()) {
 			if slices.Equal(v.Scripts, []string{script}) {
 				*to = append(*to, h.saveTip())
 				*from, h.branch = (*from)[:i], v.branch
+				h.ws.Share.Look = v.look
 				return treatAsFork
 			}
 		}
 	}
 	treatAsFork()
+	h.ws.Share.Look = "" // the script may be any other run
 	return treatAsFork
 }
 

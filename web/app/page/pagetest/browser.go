@@ -11,6 +11,7 @@ import (
 	"parley/live/tab"
 	"parley/wasm/app/live"
 	"parley/web/app/classroom"
+	"parley/web/app/share"
 )
 
 // Browser is one person's tabs, with real workers and a real room between them. Unlike with a [Relay], nothing is scripted.
@@ -152,6 +153,9 @@ type tabPlatform struct {
 	Platform
 	p *Visitor
 }
+
+// EditorRequest returns what the editor of figures was last opened with in a tab of a Browser.
+func (p *Visitor) EditorRequest() share.EditorRequest { return p.Platform.(*tabPlatform).Draft }
 
 func (o *tabPlatform) CreateRoom(script, _ string, done func(classroom.CreatedRoom)) {
 	b := o.p.browser

@@ -29,14 +29,11 @@ type Platform struct {
 	Reloads        int
 	Order          share.ExportRequest // of the file that was made last
 	Awake          bool
-	Draft          struct { // with which the editor of figures was opened
-		frames              [][]byte
-		Site, code, example string
-	}
-	Sites   []string // at which other devices reach the server; nil: that of the page
-	Slow    bool     // a lesson arrives only when the test calls its entry in fetches
-	Fetches []func()
-	Offline bool // neither a lesson nor Sites can be fetched
+	Draft          share.EditorRequest // with which the editor of figures was opened
+	Sites          []string            // at which other devices reach the server; nil: that of the page
+	Slow           bool                // a lesson arrives only when the test calls its entry in fetches
+	Fetches        []func()
+	Offline        bool // neither a lesson nor Sites can be fetched
 }
 
 func (o *Platform) ChooseFile() {}
@@ -48,9 +45,7 @@ func (o *Platform) HostRoom(script string, done func(classroom.CreatedRoom)) {
 	o.Script, o.Hosted = script, done
 }
 
-func (o *Platform) OpenFigureEditor(frames [][]byte, site, code, example string, _, _ bool, _ string) {
-	o.Draft.frames, o.Draft.Site, o.Draft.code, o.Draft.example = frames, site, code, example
-}
+func (o *Platform) OpenFigureEditor(request share.EditorRequest) { o.Draft = request }
 
 func (o *Platform) FetchSites(done func(sites []string, ok bool)) {
 	if o.Offline {

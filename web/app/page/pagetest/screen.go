@@ -38,14 +38,14 @@ func Drafted(p *Visitor) *figureedit.Draft {
 	p.SetPlatform(out)
 	p.Acted(p.ToggleShare)
 	p.Share.OpenFigureEditor(true)
-	if out.Draft.code == "" || p.Share.IsOpen {
-		p.T.Fatalf("the editor was opened with the link %q; the dialog is still there: %t", out.Draft.code, p.Share.IsOpen)
+	if out.Draft.LinkCode == "" || p.Share.IsOpen {
+		p.T.Fatalf("the editor was opened with the link %q; the dialog is still there: %t", out.Draft.LinkCode, p.Share.IsOpen)
 	}
-	run, _, err := view.DecodeFrames(out.Draft.frames, presenter.For)
+	run, _, err := view.DecodeFrames(out.Draft.Frames, presenter.For)
 	if err != nil {
 		p.T.Fatal(err)
 	}
-	d, err := figureedit.New(out.Draft.Site, out.Draft.code, out.Draft.example, run)
+	d, err := figureedit.New(out.Draft.SiteURL, out.Draft.LinkCode, out.Draft.ScenarioName, run)
 	if err != nil {
 		p.T.Fatal(err)
 	}

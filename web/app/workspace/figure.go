@@ -1,0 +1,118 @@
+package workspace
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/live/frame"
+	"parley/web/app/player"
+	"parley/web/app/share"
+	"parley/web/texts"
+)
+
+// A figure is a run together with its look. Its exported page holds both, and so does a Version. The look can name the file
+// that an export replaces, so it must never pass to another run.
+
+// OpenFigure opens the run of an exported page as the visitor's own, and then the editor of figures. link and look are
+// the content of the page's elements parley-recording and parley-look, or "" if it has none.
+func (w *Workspace) OpenFigure(link, look string) {
+	switch {
+	case lookParameter(look, "lesson") != "":
+		w.Refuse(texts.Get("link.file.lesson"))
+	case link == "":
+		w.Refuse(texts.Get("link.file.no-figure"))
+	case len(link)+len(look) > frame.RecordingMax:
+		w.Refuse(texts.Get("link.file.large"))
+	case !w.NeedsPlayground(func() { w.OpenFigure(link, look) }) && w.CheckCanReplace():
+		w.OpenOrigin(&share.Origin{Address: link, IsFile: true, Look: look, OpensEditor: true}, nil)
+	}
+}
+
+// lookParameter returns the value of a parameter, or "". Of the escapes, it decodes only the comma, because net/url would
+// enlarge the download.
+func lookParameter(look, name string) string {
+	_, rest, _ := strings.Cut("&"+look, "&"+name+"=")
+	value, _, _ := strings.Cut(rest, "&")
+	return strings.ReplaceAll(value, "%2C", ",")
+}
+
+// followFigure is followLink for the page of a figure. The run rests at its end, so that the figure keeps its length.
+func (w *Workspace) followFigure(linked frame.Linked) arrival {
+	w.Player.SetPlaying(false)
+	w.Player.Retarget(&player.Goal{Cursor: linked.End, Frontier: linked.End})
+	_, stage := scenario.SplitViews(lookParameter(w.Share.Look, "view"))
+	w.ChosenStage = cmp.Or(stage, scenario.StageRing)
+
+	return arrival{then: func() {
+		w.CloseDialogs()
+		w.Share.SideIndex, w.Share.Stage, w.Share.IsInRoom = 0, w.Stage(w.Side()), false
+		w.Share.ReopenFigure(w.linkEnd())
+	}}
+}
+
+// followEditor returns a handler that makes each edit of the open run's figure the visitor's own run at once, so that a reload
+// loses nothing. One Undo reverts all of them.
+func (w *Workspace) followEditor() share.EditHandler {
+	figure, isEdited := w.ShownVersion(), false
+	return func(linkCode, look string) {
+		rec, err := replay.ReadLink(linkCode)
+		if err != nil || !w.Traits().CanSimulate { // Back can lead into a room behind the editor
+			return
+		}
+
+		before := figure
+		figure = figure.withCaptions(&rec)
+		figure.look = look
+
+		isInWalkthrough := w.Traits().IsNarrated
+		if isInWalkthrough {
+			w.Mode.Exit()
+		}
+		if !slices.Equal(w.Scripts(), before.Scripts) { // Back has changed the run behind the editor
+			w.History.RememberRun()
+		} else if !isEdited {
+			w.History.SaveUndoPoint()
+		}
+		isEdited = true
+
+		if isInWalkthrough || !slices.Equal(w.Scripts(), figure.Scripts) {
+			w.OpenVersion(figure, nil)
+		} else {
+			w.Share.Look = figure.look
+			w.Store.SaveRun()
+		}
+	}
+}
+
+// withCaptions returns the version, paused, with the title and the captions of a recording of its run.
+func (v Version) withCaptions(rec *replay.Recording) Version {
+	v.Goal = &player.Goal{Cursor: v.Goal.Cursor, Frontier: max(v.Goal.Frontier, rec.End)}
+
+	isChanged := false
+	script := scenario.Edit(v.Scripts[0], func(s *scenario.Script) {
+		isChanged = s.Title != rec.Script.Title || !slices.Equal(s.Markers, rec.Script.Markers)
+		s.Title, s.Markers = rec.Script.Title, rec.Script.Markers
+	})
+	if isChanged {
+		v.Scripts, v.Origin = []string{script}, nil
+	}
+	return v
+}
+
+// OpenEditedScript is like OpenText, for a text from the script editor, whose canonical form is script. It keeps the look if
+// the text is a revision of the open run, which it is if it has the same setup or the same title.
+func (w *Workspace) OpenEditedScript(text, script string) {
+	open, look := w.Player.Sides[0].Script, ""
+	if title := titleOf(script); setupOf(script) == setupOf(open) || title != "" && title == titleOf(open) {
+		look = w.Share.Look
+	}
+	w.openText(text, nil, look)
+}
+
+func titleOf(script string) (title string) {
+	scenario.Edit(script, func(s *scenario.Script) { title = s.Title })
+	return title
+}
