@@ -69,7 +69,7 @@ test("A figure is shown by the site that the author has named", () => {
     figure.connectedCallback();
     figure.start();
     const frame = figure.shadowRoot.children.find((child) => child.localName === "iframe");
-    assert.equal(frame.src, "https://parley.example/embed?t=m3&s=raft-leader-crash");
+    assert.equal(String(frame.src), "https://parley.example/embed?t=m3&s=raft-leader-crash");
 });
 
 test("A listener that sends a command hears each message once", () => {

@@ -180,6 +180,31 @@ func TestExtendedPreviewObeysItsArticle(t *testing.T) {
 	p.Wait(heard("crash", "link") + `.length === 1 && ` + heard("crash", "time") + `.at(-1)?.t === 400e6`)
 }
 
+// A link to the time of a caption shows it with and without the program, and a listener may answer with a command.
+func TestExtendedPreviewFindsACaptionByItsTime(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	s, _, release := without(t, "app.", Serve(t))
+	p := New(t, s)
+	p.Go("/example.html")
+	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
+	p.Wait(`!!document.getElementById("crash").shadowRoot`)
+	Eval[bool](p, `(document.getElementById("crash").addEventListener("parley-marker", (e) => e.target.send({type: "pause"})), true)`)
+
+	seek := func(moment string, marker int) {
+		t.Helper()
+		p.send("crash", `{type: "seek", to: "`+moment+`"}`)
+		p.Wait(fmt.Sprint(heard("crash", "marker"), ".at(-1)?.marker === ", marker))
+	}
+	seek("0.6s", 3)
+	seek("500000us", 2)
+	seek("600000000ns", 3)
+
+	release()
+	p.Wait(heard("crash", "time") + `.at(-1)?.t === 600e6`)
+	seek("0.5s", 2)
+}
+
 func TestExtendedStillPreviewInChinese(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()

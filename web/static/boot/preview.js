@@ -129,10 +129,14 @@ function showStills({stills = {}}, at) {
     }
 }
 
+const nanosecondsPer = {s: 1e9, ms: 1e6, us: 1e3, "\u00b5s": 1e3, "\u03bcs": 1e3, ns: 1};
+
 // findMoment returns the moment of a name such as "m2" or "450ms", or undefined if the preview does not cover it.
 function findMoment(name, {pace, captions}) {
-    const [, count, unit] = /^([\d.]+)(m?s)$/.exec(name) ?? [];
-    const at = captions?.find(([, , marker]) => name === `m${marker}`)?.[0] ?? count * (unit === "s" ? 1000 : 1);
+    // Whole nanoseconds give exactly the moment of a caption. 1.001 * 1000 is just before 1001.
+    const [, count, unit] = /^(\d+(?:\.\d+)?)(.?s)$/.exec(name === "0" ? "0s" : name) ?? [];
+    const time = Math.round(count * nanosecondsPer[unit]) / 1e6;
+    const at = captions?.find(([, , marker]) => name === `m${marker}`)?.[0] ?? time;
     return pace && pace[0][1] <= at && at <= pace.at(-1)[1] ? at : undefined;
 }
 
