@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"bytes"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -98,26 +99,29 @@ func TestExtendedFigureWithoutItsProgram(t *testing.T) {
 	defer host.Close()
 
 	for _, site := range []string{host.URL, "file://" + dir} {
-		for _, damage := range []func() error{
-			func() error { return os.Remove(programs[0]) },
-			func() error { return write(whole[:len(whole)/2]) },
+		for _, c := range []struct {
+			damage     func() error
+			lang, says string
+		}{
+			{func() error { return os.Remove(programs[0]) }, "zh", "本页的一个文件缺失或已损坏"},
+			{func() error { return write(whole[:len(whole)/2]) }, "en", "a file of this page is missing or damaged"},
+			{func() error { return write(whole[:bytes.LastIndex(whole, []byte("();"))]) }, "en", "missing or damaged"}, // between statements
 		} {
-			if err := damage(); err != nil {
+			if err := c.damage(); err != nil {
 				t.Fatal(err)
 			}
 			p := New(t, &Server{URL: site})
-			for _, text := range []string{"parley: load", "/parley.", "/assets/en.", "connect-src"} { // it has the texts too
-				p.Expect(text)
-			}
-			p.Go("/figures/raft-leader-crash.html?t=m3")
-			p.WaitText("#boot-text", "Parley failed to load")
+			p.Expect("parley: damaged")
+			p.Expect("/parley.")
+			p.Go("/figures/raft-leader-crash.html?t=m3&lang=" + c.lang)
+			p.WaitText("#boot-text", c.says)
 			p.Wait(`document.querySelector("#alone").hidden`)
 
 			if err := write(whole); err != nil {
 				t.Fatal(err)
 			}
 			p.Click("#boot-again")
-			p.Wait(figureShowsCrash)
+			p.Wait(`document.querySelector("#caption")?.textContent.startsWith("N3 ")`)
 			p.Leave()
 		}
 	}

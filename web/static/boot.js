@@ -127,7 +127,7 @@ if (figure?.alone) {
 } else if (!hasInterfaces || (needsLayout && !hasLayout)) {
     fail("old", "roundRect, DecompressionStream, dvh or container queries are missing");
 } else if (figure?.lacksFiles) {
-    fail("load", "the script that exported figures share is missing or damaged");
+    fail("damaged", "the script that exported figures share is missing or damaged");
 } else if (typeof WebAssembly !== "object" || !WebAssembly.instantiateStreaming) {
     fail("no-wasm", "WebAssembly.instantiateStreaming is missing");
 } else {

@@ -24,7 +24,8 @@ export function showProgress() {
             : sentences["boot.loading"].replace("{done}", Math.floor((100 * loaded) / bar.max));
 }
 
-// fail says that the page cannot go on, when its program cannot say it: "old", "no-wasm", "load", "blocked" or "stopped".
+// fail says that the page cannot go on, when its program cannot say it: "old", "no-wasm", "load", "damaged", "blocked"
+// or "stopped".
 export function fail(kind, detail) {
     console.error("parley:", kind, detail);
     failure = kind;

@@ -1,5 +1,6 @@
 // The texts of the page before its program runs, in the visitor's language.
 import {preferredLanguage} from "../shared/language.js";
+import {textsWithoutFiles} from "./damaged.js";
 import {figure, isAbout} from "./opened.js";
 import {fetchAsset} from "../shared/download.js";
 
@@ -39,6 +40,12 @@ export const parsed = new Promise((resolve) => {
 // loadTexts loads the file with the texts, translates the page with them, and returns it.
 export async function loadTexts() {
     try {
+        if (figure?.lacksFiles) {
+            Object.assign(sentences, textsWithoutFiles.en, textsWithoutFiles[language]);
+            await parsed;
+            translateElements();
+            return "";
+        }
         const response = await fetchAsset(site.texts[language]);
         if (!response.ok) {
             throw new Error(`${site.texts[language]}: ${response.status} ${response.statusText}`);
@@ -59,10 +66,14 @@ function translate(texts) {
         const at = line.indexOf(" = ");
         sentences[line.slice(0, at)] = line.slice(at + 3);
     }
-    for (const element of document.querySelectorAll("[data-text]")) {
-        element.textContent = sentences[element.dataset.text];
-    }
+    translateElements();
     if (!isAbout) {
         document.title = sentences["page.title"];
+    }
+}
+
+function translateElements() {
+    for (const element of document.querySelectorAll("[data-text]")) {
+        element.textContent = sentences[element.dataset.text] ?? element.textContent;
     }
 }
