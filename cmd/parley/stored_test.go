@@ -1,7 +1,9 @@
 package main
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -20,8 +22,11 @@ import (
 // The name of each marker has "_" in front, since hidden files don't count as part of the source tree.
 const storedFolder = "testdata/stored/8d7ab05ca"
 
-// standIn is the content of a file that a fixture leaves out. parley check takes it for the program of a figure.
-const standIn = "self.Worker // left out of the fixture"
+// standIn is the content of a file that a fixture leaves out.
+const standIn = "// left out of the fixture"
+
+// storedProgram is the program of the stored figure, which is too large for a fixture.
+const storedProgram = "parley.6b43203058bf.js"
 
 func textOfFile(t *testing.T, path ...string) string {
 	t.Helper()
@@ -70,6 +75,14 @@ func TestStoredSweepLinkRuns(t *testing.T) {
 
 func TestStoredFigurePassesTheCheck(t *testing.T) {
 	dir, _ := copyStored(t, "article", "figures/.parley-export")
+	parley("", "check", filepath.Join(dir, "article.html")).mustMatch(t, statusUsage, storedProgram+".* does not match the hash", "1 error")
+
+	// Give the stand-in the name that the release would have given it.
+	const page = "figures/a-stored-figure.html"
+	name := fmt.Sprintf("parley.%.6x.js", sha256.Sum256([]byte(standIn)))
+	writeFiles(t, dir, map[string]string{
+		"figures/" + name: standIn, page: strings.Replace(textOfFile(t, dir, page), storedProgram, name, 1),
+	})
 	parley("", "check", dir).mustMatch(t, statusOK, "2 figures and links, no errors")
 }
 
@@ -86,7 +99,9 @@ func TestStoredExportFolderIsUpdated(t *testing.T) {
 	if textOfFile(t, dir, page) != textOfFile(t, storedFolder, "article", page) {
 		t.Error("exporting another figure has changed the stored one")
 	}
-	parley("", "check", filepath.Join(dir, "article.html")).mustMatch(t, statusOK, "no errors") // its program is still there
+	if textOfFile(t, figures, storedProgram) != standIn {
+		t.Error("exporting another figure has changed the program of the stored one")
+	}
 
 	export("A stored figure").mustMatch(t, statusOK,
 		`Replaced .*a-stored-figure\.html`, `Replaced .*a-stored-figure\.svg`, `Replaced .*a-stored-figure\.phone\.svg`)

@@ -20,7 +20,6 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/server/links"
-	"parley/server/picture/offline"
 	"parley/server/picture/poster"
 	"parley/web/render/model/playback"
 )
@@ -30,7 +29,7 @@ import (
 type Checker struct {
 	DefaultSite string                                // used for pages that name no site
 	Captions    io.Writer                             // receives the caption of the moment that each Goto names; may be nil
-	Warnings    io.Writer                             // receives a line for each skipped action and each hidden caption; may be nil
+	Warnings    io.Writer                             // receives a line for each warning, such as a hidden caption; may be nil
 	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
 	OnFigure    func(page, id string, run *Run) error // called for each figure of a page; may be nil
 
@@ -91,7 +90,14 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 		return mistakes
 	}
 
+	mistakes = append(mistakes, p.unreadable...)
+	addDiagnostic(1, p.checkWhole())
 	addDiagnostic(p.programLine, c.checkProgram(ctx, p))
+
+	for _, m := range p.indentedByAccident() {
+		c.warn(p, m.Line, "this figure is indented, so Markdown shows it as code; "+
+			"remove the indentation, or use a fenced block if it is an example")
+	}
 
 	figures := map[string]*Run{}  // by ID; nil for a figure whose run cannot be checked
 	hasWarned := map[error]bool{} // a page may mention a run many times
@@ -99,11 +105,11 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 		m := &p.Mentions[i]
 		run, err := c.checkMention(ctx, p, m)
 		addDiagnostic(m.Line, err)
-		if run != nil && c.Warnings != nil {
+		if run != nil {
 			for _, warning := range run.warnings {
 				if !hasWarned[warning] {
 					hasWarned[warning] = true
-					fmt.Fprintln(c.Warnings, "warning:", formatAtLine(p.Name, m.Line, warning.Error()))
+					c.warn(p, m.Line, warning.Error())
 				}
 			}
 		}
@@ -127,6 +133,12 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 
 	slices.SortStableFunc(mistakes, func(a, b Diagnostic) int { return a.Line - b.Line })
 	return mistakes
+}
+
+func (c *Checker) warn(p *Page, line int, text string) {
+	if c.Warnings != nil {
+		fmt.Fprintln(c.Warnings, "warning:", formatAtLine(p.Name, line, text))
+	}
 }
 
 // isForeign reports whether a mention only looks like a short link. Many other sites have pages under /s/ too.
@@ -165,7 +177,7 @@ func (c *Checker) checkGoto(ctx context.Context, p *Page, link Goto, figures map
 func (c *Checker) checkMention(ctx context.Context, p *Page, m *Mention) (*Run, error) {
 	if m.embedsPage() {
 		run, err := c.checkEmbeddedPage(ctx, p, m)
-		if errors.Is(err, errNotFigure) && m.Element == "iframe" {
+		if errors.Is(err, errNotFigure) && m.Element == "iframe" && !m.isCover {
 			err = nil // an iframe may show any page
 		}
 		return run, err
@@ -203,7 +215,9 @@ func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*
 		return nil, c.checkLessonExists(lesson)
 	case strings.Contains(u.Path, "/experiments/") && path.Base(u.Path) == "figure.html":
 		return nil, checkSweepCode(u.Fragment)
-	case path.Ext(u.Path) == ".html" && u.Host == "":
+	case m.isCover && isWebAddress(m.RawAddress):
+		return c.checkExportedPage(ctx, p, m.RawAddress, m.look)
+	case (m.isCover || path.Ext(u.Path) == ".html") && u.Host == "":
 		return c.checkExportedPage(ctx, p, u.Path, m.look)
 	}
 	return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
@@ -223,53 +237,6 @@ func checkSweepCode(code string) error {
 	if err == nil {
 		_, err = sweep.Parse(text)
 	}
-	return err
-}
-
-// checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p. look has
-// the attributes of the figure that shows the page.
-func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string, look url.Values) (*Run, error) {
-	exported, err := Load(ctx, resolveReference(p.Name, urlPath))
-	if err != nil {
-		return nil, fmt.Errorf("read the figure: %w", err)
-	}
-	if err := c.checkProgram(ctx, exported); err != nil {
-		return nil, err
-	}
-	if exported.isExportedLesson { // it carries its own files, which were checked before the export
-		return nil, nil
-	}
-	for _, mention := range exported.Mentions {
-		if mention.Element == "meta" {
-			mention.look = look
-			return c.checkMention(ctx, p, &mention)
-		}
-	}
-	return nil, fmt.Errorf("%s %w", urlPath, errNotFigure)
-}
-
-// checkProgram returns an error if p is an exported page whose shared program is missing or damaged.
-func (c *Checker) checkProgram(ctx context.Context, p *Page) error {
-	if p.program == "" {
-		return nil
-	}
-	name := resolveReference(p.Name, p.program)
-	if err, isKnown := c.programCache[name]; isKnown {
-		return err
-	}
-
-	const advice = "publish the whole folder that parley export wrote, or export the figure again"
-	script, _, err := read(ctx, name)
-	if err != nil {
-		err = fmt.Errorf("read the figure's program: %w; %s", err, advice)
-	} else if !offline.IsComplete(script) {
-		err = fmt.Errorf("the figure's program %s is incomplete (%d bytes); %s", name, len(script), advice)
-	}
-
-	if c.programCache == nil {
-		c.programCache = map[string]error{}
-	}
-	c.programCache[name] = err
 	return err
 }
 

@@ -1,12 +1,14 @@
 // Package article checks articles that embed Parley runs or link to them. Each run must still replay as it was
 // recorded, and each link must lead to a moment that exists.
 //
-//	page.go      finds runs in a page
-//	markdown.go  does the same for Markdown
-//	address.go   reads the addresses of runs and lessons
-//	load.go      reads files and web pages, with limits on size and time
-//	check.go     finds the mistakes of a page
-//	captions.go  finds captions that readers never see
-//	sites.go     finds figures that the page's script cannot play
-//	replay.go    runs a recording again
+//	page.go        finds runs in a page
+//	markdown.go    does the same for Markdown
+//	tags.go        finds the tags of figures that do not work
+//	address.go     reads the addresses of runs and lessons
+//	load.go        reads files and web pages, with limits on size and time
+//	check.go       finds the mistakes of a page
+//	figurepage.go  checks an exported page and its program
+//	captions.go    finds captions that readers never see
+//	sites.go       finds figures that the page's script cannot play
+//	replay.go      runs a recording again
 package article

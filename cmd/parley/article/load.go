@@ -53,8 +53,11 @@ func read(ctx context.Context, name string) (content []byte, finalName string, e
 	return content, name, err
 }
 
-// resolveReference returns the file name or web address that a relative reference in a page leads to.
+// resolveReference returns the file name or web address that a reference in a page leads to.
 func resolveReference(page, reference string) string {
+	if isWebAddress(reference) {
+		return reference
+	}
 	if !isWebAddress(page) {
 		return resolveFile(filepath.Dir(page), reference)
 	}

@@ -17,10 +17,10 @@ var jsxTag = regexp.MustCompile(`^<[\w-]+\s[^<>]*=\{`)
 
 // addMarkdown records the runs in the links, images and HTML of a Markdown page. Code is skipped.
 func (p *Page) addMarkdown(source []byte) {
+	lineAt := func(offset int) int { return 1 + bytes.Count(source[:max(offset, 0)], []byte("\n")) }
 	addLink := func(n ast.Node, address []byte) {
 		address = util.ResolveEntityNames(util.ResolveNumericReferences(util.UnescapePunctuations(address)))
-		line := 1 + bytes.Count(source[:max(n.Pos(), 0)], []byte("\n"))
-		p.addMention(Mention{Line: line, Element: "a", RawAddress: string(address)})
+		p.addMention(Mention{Line: lineAt(n.Pos()), Element: "a", RawAddress: string(address)})
 	}
 
 	// Rendering the page would lose its line numbers. Instead, disable every tag in a copy, and restore the real ones.
@@ -58,9 +58,11 @@ func (p *Page) addMarkdown(source []byte) {
 			restore(n.Lines())
 		case *ast.CodeSpan:
 			return ast.WalkSkipChildren, nil
+		case *ast.CodeBlock:
+			p.addIndented(lineAt(n.Lines().At(0).Start), n.Lines().Value(source))
 		case *ast.Text:
 			for i := n.Segment.Start; i < n.Segment.Stop; i++ {
-				if source[i] == '<' && jsxTag.Match(source[i:]) {
+				if source[i] == '<' && p.readTagInText(source, i) {
 					markup[i] = '<'
 				}
 			}
@@ -69,4 +71,32 @@ func (p *Page) addMarkdown(source []byte) {
 	})
 
 	p.addElements(markup)
+}
+
+// readTagInText reports whether the < at an offset, which CommonMark takes for text, begins an element in the page's dialect.
+// If it begins a figure's tag that does not work, it records that.
+func (p *Page) readTagInText(source []byte, offset int) (isElement bool) {
+	before, rest := source[:offset], source[offset:]
+	if jsxTag.Match(rest) {
+		return true
+	}
+	if bytes.HasSuffix(before, []byte(`\`)) || !leadingFigureTag.Match(rest) {
+		return false
+	}
+
+	err := p.checkTagInText(rest)
+	if err != nil {
+		p.addUnreadable(1+bytes.Count(before, []byte("\n")), err)
+	}
+	return err == nil
+}
+
+// addIndented records the mentions in a block of indented code, which begins on the given line.
+func (p *Page) addIndented(line int, code []byte) {
+	var block Page
+	block.addElements(code)
+	for _, m := range block.Mentions {
+		m.Line += line - 1
+		p.indented = append(p.indented, m)
+	}
 }

@@ -27,6 +27,12 @@ type Page struct {
 
 	program     string // the src of the script that an exported page shares with others; "" if it has none
 	programLine int
+
+	isExported bool // it begins like a page of `parley export`
+	hasEnding  bool // it ends like one
+
+	unreadable []Diagnostic // about the tags of figures that do not work
+	indented   []Mention    // what the indented code of Markdown would mention if it were not code
 }
 
 // Mention is a place in a page that shows a run or leads to one.
@@ -38,6 +44,7 @@ type Mention struct {
 
 	look    url.Values // the lookAttributes of the element
 	address Address    // RawAddress, parsed; empty if it is not the address of a run
+	isCover bool       // the element is the iframe of a single page, and RawAddress is the link in it
 }
 
 // isFigure reports whether Parley's own player shows the run, in an article or in an exported page.
@@ -74,18 +81,46 @@ func Parse(name string, content []byte) *Page {
 	return p
 }
 
-// addElements calls addElement for each start tag.
+// addElements calls addElement for each start tag. It also records the tags of figures that do not work, and whether the
+// page has the ending of an exported one.
 func (p *Page) addElements(content []byte) {
 	tokenizer := html.NewTokenizer(bytes.NewReader(content))
+	codeDepth := 0
 	for line := 1; ; {
 		kind := tokenizer.Next()
-		if kind == html.ErrorToken { // the end of the page
-			return
-		}
+		source := string(tokenizer.Raw()) // Token overwrites these bytes
 		tokenLine := line
-		line += bytes.Count(tokenizer.Raw(), []byte("\n"))
-		if kind == html.StartTagToken || kind == html.SelfClosingTagToken {
-			p.addElement(tokenLine, tokenizer.Token())
+		line += strings.Count(source, "\n")
+
+		switch kind {
+		case html.ErrorToken: // the end of the page, which may be inside a tag
+			if err := checkTag(source); err != nil {
+				p.addUnreadable(tokenLine, err)
+			}
+			return
+		case html.StartTagToken, html.SelfClosingTagToken:
+			tag := tokenizer.Token()
+			if kind == html.StartTagToken && slices.Contains(codeElements, tag.Data) {
+				codeDepth++
+			}
+			if err := checkTag(source); err != nil {
+				p.addUnreadable(tokenLine, err)
+			} else {
+				p.addElement(tokenLine, tag)
+			}
+		case html.EndTagToken:
+			name := tokenizer.Token().Data
+			if slices.Contains(codeElements, name) {
+				codeDepth = max(0, codeDepth-1)
+			}
+			p.hasEnding = p.hasEnding || name == "noscript" // the last element of a figure; a minifier may drop </html>
+		case html.CommentToken: // a single page ends with its licenses
+			p.hasEnding = p.hasEnding && strings.HasSuffix(source, ">")
+		case html.TextToken:
+			if codeDepth == 0 && !isMarkdown(p.Name) { // addMarkdown knows better what is code
+				p.findEscapedTags(tokenLine, tokenizer.Token().Data)
+			}
+		case html.DoctypeToken:
 		}
 	}
 }
@@ -108,7 +143,11 @@ func (p *Page) addElement(line int, tag html.Token) {
 		m.look = lookOf(attributes)
 	case "a":
 		m.RawAddress = attributes["href"]
-	case "iframe", "img": // src is the address
+	case "img": // src is the address
+	case "iframe":
+		if link := firstLink(attributes["srcdoc"]); link != "" {
+			m.RawAddress, m.isCover = link, offline.IsCover(attributes["srcdoc"])
+		}
 	case "script":
 		p.detectParleySite(m.RawAddress)
 		if offline.IsSharedScript(m.RawAddress) {
@@ -116,6 +155,7 @@ func (p *Page) addElement(line int, tag html.Token) {
 		}
 		return
 	case "meta":
+		p.isExported = p.isExported || offline.IsSecurityPolicy(attributes["content"])
 		if look, _ := url.ParseQuery(attributes["content"]); attributes["name"] == "parley-look" && look.Has("lesson") {
 			p.isExportedLesson = true
 		}
@@ -127,6 +167,20 @@ func (p *Page) addElement(line int, tag html.Token) {
 		return
 	}
 	p.addMention(m)
+}
+
+// firstLink returns the address of the first link in a piece of HTML, or "".
+func firstLink(markup string) string {
+	tokenizer := html.NewTokenizer(strings.NewReader(markup))
+	for tokenizer.Next() != html.ErrorToken {
+		tag := tokenizer.Token()
+		for _, a := range tag.Attr {
+			if tag.Data == "a" && a.Key == "href" {
+				return a.Val
+			}
+		}
+	}
+	return ""
 }
 
 // lookOf returns the lookAttributes among the attributes of a figure.
@@ -171,7 +225,7 @@ func (p *Page) addMention(m Mention) {
 	}
 	var isRun bool
 	m.address, isRun = ParseAddress(m.RawAddress)
-	mayBeFigure := m.Element == "parley-play" || m.Element == "iframe" && isHTML(m.RawAddress)
+	mayBeFigure := m.Element == "parley-play" || m.isCover || m.Element == "iframe" && isHTML(m.RawAddress)
 	if isRun || mayBeFigure {
 		p.Mentions = append(p.Mentions, m)
 	}

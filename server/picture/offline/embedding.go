@@ -35,3 +35,8 @@ func (f *Figure) embedHTML(fileName string) string {
 		`<iframe title="` + title + `" style="position:absolute;inset:0;width:100%;height:100%;border:0" ` +
 		`srcdoc="` + snippet.EscapeHTML(coverHTML) + `"></iframe></div>`
 }
+
+// IsCover reports whether the srcdoc of an iframe comes from the line of HTML that shows a single page.
+func IsCover(srcdoc string) bool {
+	return strings.Contains(srcdoc, "DecompressionStream") && strings.Contains(srcdoc, "document.links[0]")
+}

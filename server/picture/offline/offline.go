@@ -101,21 +101,30 @@ func (f *Figure) WithSharedScript() (page []byte, name string, shared []byte, er
 	if shared, err = Programs(f.ReadSiteFile); err != nil {
 		return nil, "", nil, err
 	}
-	sum := sha256.Sum256(shared)
-	name = "parley." + hex.EncodeToString(sum[:6]) + ".js"
+	name = SharedScriptName(shared)
 	head, rest, err := f.splitAtScripts("'self' file:")
 	return []byte(head + `<script src="` + name + `"></script>` + "\n" + rest), name, shared, err
 }
 
-// sharedScriptName matches the names that WithSharedScript returns.
-var sharedScriptName = regexp.MustCompile(`^parley\.[0-9a-f]{12}\.js$`)
+// SharedScriptName returns the name that [Figure.WithSharedScript] gives a script. It holds a hash of the script, which
+// stays the same if Git converts the line endings to CRLF.
+func SharedScriptName(script []byte) string {
+	sum := sha256.Sum256(bytes.ReplaceAll(script, []byte("\r\n"), []byte("\n")))
+	return "parley." + hex.EncodeToString(sum[:6]) + ".js"
+}
+
+// sharedScriptPattern matches the names that SharedScriptName returns.
+var sharedScriptPattern = regexp.MustCompile(`^parley\.[0-9a-f]{12}\.js$`)
 
 // IsSharedScript reports whether the src of a script element names the script of [Figure.WithSharedScript].
-func IsSharedScript(src string) bool { return sharedScriptName.MatchString(src) }
+func IsSharedScript(src string) bool { return sharedScriptPattern.MatchString(src) }
 
-// IsComplete reports whether a file is such a script, and has not been cut short before its last statement. The hash in
-// its name cannot tell, because a site generator may minify the script, and Git may change its line endings.
-func IsComplete(script []byte) bool { return bytes.Contains(script, []byte("self.Worker")) }
+// IsSecurityPolicy reports whether a Content-Security-Policy is that of a figure's page. The policy comes before the
+// scripts, so it identifies even a page that is cut short.
+func IsSecurityPolicy(policy string) bool {
+	start, _, _ := strings.Cut(securityPolicy, " %s")
+	return strings.HasPrefix(policy, start)
+}
 
 // Programs returns one script that embeds all files that the page would load from the site, such as its WebAssembly
 // programs. The script takes several megabytes, and is the same for all figures.
@@ -146,7 +155,9 @@ func Programs(readSiteFile ReadFileFunc) ([]byte, error) {
 		files[name] = file
 		todo = append(todo, assetReference.FindAllString(string(file.script), -1)...)
 	}
-	return encodeFiles("self.parleyFiles = ", files, ";\n"+escapeScript(serveScript)), nil
+
+	// The script is one block, so none of it runs if it is cut short. The page notices that parleyFiles is missing.
+	return encodeFiles("{self.parleyFiles = ", files, ";\n"+escapeScript(serveScript)+"}"), nil
 }
 
 // readAsset reads the file at an address of the site, such as /assets/app.js, in the form in which a page embeds it.

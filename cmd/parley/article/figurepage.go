@@ -1,0 +1,68 @@
+package article
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+
+	"parley/server/picture/offline"
+)
+
+// checkExportedPage checks the run in a page that `parley export` has made. reference is its address in p. look has
+// the attributes of the figure that shows the page.
+func (c *Checker) checkExportedPage(ctx context.Context, p *Page, reference string, look url.Values) (*Run, error) {
+	exported, err := Load(ctx, resolveReference(p.Name, reference))
+	if err != nil {
+		return nil, fmt.Errorf("read the figure: %w", err)
+	}
+	if err := exported.checkWhole(); err != nil {
+		return nil, err
+	}
+	if err := c.checkProgram(ctx, exported); err != nil {
+		return nil, err
+	}
+	if exported.isExportedLesson { // it carries its own files, which were checked before the export
+		return nil, nil
+	}
+	for _, mention := range exported.Mentions {
+		if mention.Element == "meta" {
+			mention.look = look
+			return c.checkMention(ctx, p, &mention)
+		}
+	}
+	return nil, fmt.Errorf("%s %w", reference, errNotFigure)
+}
+
+// checkWhole returns an error if p is an exported page that is cut short.
+func (p *Page) checkWhole() error {
+	if p.isExported && !p.hasEnding {
+		return fmt.Errorf("%s is cut short; copy the whole file, or export the figure again", p.Name)
+	}
+	return nil
+}
+
+// checkProgram returns an error if p is an exported page whose shared program is missing or damaged.
+func (c *Checker) checkProgram(ctx context.Context, p *Page) error {
+	if p.program == "" {
+		return nil
+	}
+	name := resolveReference(p.Name, p.program)
+	if err, isKnown := c.programCache[name]; isKnown {
+		return err
+	}
+
+	const advice = "publish the whole folder that parley export wrote, or export the figure again"
+	script, _, err := read(ctx, name)
+	if err != nil {
+		err = fmt.Errorf("read the figure's program: %w; %s", err, advice)
+	} else if offline.SharedScriptName(script) != p.program {
+		err = fmt.Errorf("the figure's program %s (%d bytes) does not match the hash in its name; %s; "+
+			"a minifier must leave this file alone", name, len(script), advice)
+	}
+
+	if c.programCache == nil {
+		c.programCache = map[string]error{}
+	}
+	c.programCache[name] = err
+	return err
+}

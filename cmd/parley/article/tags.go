@@ -1,0 +1,99 @@
+package article
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/net/html"
+)
+
+// The reasons why the tag of a figure, or of a link to one of its moments, does not work.
+var (
+	errCurlyQuotes = errors.New(`cannot read a figure's tag: it has curly quotes; replace them with straight ones (")`)
+	errUnclosed    = errors.New("cannot read a figure's tag: a quote or the tag is not closed")
+	errShownAsText = errors.New("readers see this figure's tag as text; paste it as HTML, on one line and with straight quotes, " +
+		"or mark it as code if it is an example")
+)
+
+// ownTagPattern matches the start of a tag that shows a figure or moves one. A bare <parley-play> is left out, because
+// prose names the element like that. figureTagPattern also matches the iframes that may show a figure.
+const (
+	ownTagPattern    = `(?i)<parley-play\s[^<>]*=|<[\w-]+\s[^<>]*data-parley-goto\s*=|<iframe\s[^<>]*srcdoc\s*=`
+	figureTagPattern = ownTagPattern + `|<iframe\s[^<>]*(?:\.html|/embed/?[?#])`
+)
+
+var (
+	ownTag           = regexp.MustCompile(ownTagPattern)
+	figureTag        = regexp.MustCompile(figureTagPattern)
+	leadingFigureTag = regexp.MustCompile(`^(?:` + figureTagPattern + `)`)
+	quotedValue      = regexp.MustCompile(`=\s*(?:"[^"]*"|'[^']*')`)
+	curlyValue       = regexp.MustCompile(`=\s*[“”„‘’«»＂]`)
+)
+
+// codeElements are the elements whose text is an example, or is not shown.
+var codeElements = []string{"code", "pre", "kbd", "samp", "tt", "xmp", "script", "style", "textarea", "title", "noscript", "iframe"}
+
+// checkTag returns an error if a figure's start tag is malformed, or if a malformed tag has swallowed one. source is the
+// tag as far as a browser reads it, which may be the end of the page.
+func checkTag(source string) error {
+	if !figureTag.MatchString(source) {
+		return nil
+	}
+
+	structure := quotedValue.ReplaceAllString(source[1:], " ")
+	hasStrays := strings.ContainsAny(structure, `"'<`) && !strings.Contains(structure, "={") // JSX may have anything in braces
+	switch {
+	case curlyValue.MatchString(structure):
+		return errCurlyQuotes
+	case hasStrays || !strings.HasSuffix(structure, ">"):
+		return errUnclosed
+	}
+	return nil
+}
+
+// findEscapedTags records the tags of figures in a text of an HTML page, which begins on the given line. A site generator
+// or an editor has escaped them.
+func (p *Page) findEscapedTags(line int, text string) {
+	for _, match := range ownTag.FindAllStringIndex(text, mentionsMax) {
+		p.addUnreadable(line+strings.Count(text[:match[0]], "\n"), errShownAsText)
+	}
+}
+
+// checkTagInText returns the mistake in a figure's tag that CommonMark takes for text, or nil if the page's dialect reads
+// it as an element. rest is the page from that tag on.
+func (p *Page) checkTagInText(rest []byte) error {
+	tokenizer := html.NewTokenizer(bytes.NewReader(rest))
+	tokenizer.Next()
+	source := string(tokenizer.Raw())
+	if err := checkTag(source); err != nil {
+		return err
+	}
+
+	hasVueListener := strings.Contains(quotedValue.ReplaceAllString(source, " "), "@")
+	if hasVueListener || strings.EqualFold(path.Ext(p.Name), ".mdx") {
+		return nil
+	}
+	return errShownAsText
+}
+
+func (p *Page) addUnreadable(line int, err error) {
+	p.unreadable = append(p.unreadable, Diagnostic{p.Name, line, err})
+}
+
+// indentedByAccident returns the figures in indented code whose exported page exists, but is not shown by p. An example
+// usually names no real file, or stands beside its result.
+func (p *Page) indentedByAccident() []Mention {
+	return slices.DeleteFunc(slices.Clone(p.indented), func(m Mention) bool {
+		isShown := slices.ContainsFunc(p.Mentions, func(other Mention) bool { return other.RawAddress == m.RawAddress })
+		if isShown || !isHTML(m.RawAddress) || m.Element != "parley-play" && !m.isCover {
+			return true
+		}
+		_, err := os.Stat(resolveReference(p.Name, m.RawAddress))
+		return err != nil
+	})
+}
