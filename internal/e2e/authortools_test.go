@@ -87,7 +87,7 @@ func TestExtendedFigureInMDX(t *testing.T) {
 		"index.html": `<!doctype html><main></main><script async src="` + p.Server.URL + `/embed.js"></script><script src="article.js"></script>`,
 	}))
 	p.Wait(posterFillsFigure + ` && mine.style.colorScheme === "dark"`)
-	p.Click(`[data-parley-goto="mine#m3"]`)
+	p.Click(`[data-parley-goto]:nth-of-type(3)`)
 	p.Wait(heard("mine", "marker") + `.at(-1)?.marker === 3`)
 }
 

@@ -74,7 +74,9 @@ func TestExtendedAuthor(t *testing.T) {
 	// When the editor is closed, the page has the run with its captions.
 	p.Press(kb.Escape)
 	p.Wait(`document.querySelector(".draft") === null`)
-	p.WaitFor(tick)
+	p.share()
+	p.Click("#draft:enabled")
+	p.Wait(`document.querySelector("#draft-caption-0")?.value === ` + quote(first))
 
 	q := New(t, p.Server)
 	q.Expect("inline style") // that article allows none; embed.js gives the figure its height
@@ -83,7 +85,7 @@ func TestExtendedAuthor(t *testing.T) {
 	q.visit(elsewhere(t, p.Server, snippet+links))
 	q.Wait(`document.getElementById("` + id + `")?.shadowRoot && document.querySelector("parley-play img").naturalWidth > 0`)
 	Eval[bool](q, `(() => {`+hearFigures+`; return true })()`)
-	q.Click(`[data-parley-goto="` + id + `#m1"]`)
+	q.Click(`[data-parley-goto]`)
 	told := heard(id, "marker")
 	q.Wait(told + `.at(-1)?.caption === ` + quote(first))
 	// The figure begins at its first marker and plays, so it may tell of a marker again after the jump.
@@ -111,4 +113,39 @@ func TestExtendedArticleOnDisk(t *testing.T) {
 	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
 	p.send("mine", `{type: "play"}`)
 	p.Wait(heard("mine", "time") + `.some((time) => time.playing)`)
+}
+
+// The server stores no runs, as by default, so the main button copies the command.
+func TestExtendedEditorKeepsALongText(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, serve(t, ""))
+	p.Size(1366, 650)
+	p.Go("/#s=raft-leader-crash&t=1.65s")
+	p.Wait(ready)
+	p.share()
+	p.Click("#draft")
+	p.WaitFor("#draft-preview iframe.ready")
+	Eval[bool](p, `(navigator.clipboard.write = async (items) => { window.copied = await (await items[0].getType("text/plain")).text(); }, true)`)
+
+	const mainButton = `.draft header [data-page="copy draft-command"]`
+	const isAtCaption = `document.querySelector(".draft").open && document.activeElement.id === "draft-caption-0"`
+	long := strings.Repeat("字", 140)
+	p.pick("#draft-caption-0", long)
+	p.Click(mainButton)
+	p.WaitText(".draft .wrong", "Caption 1 is 7 characters too long")
+	p.Wait(isAtCaption)
+	p.Click(`.draft [data-page="close"]`)
+	p.Wait(isAtCaption)
+	if p.value("#draft-caption-0") != long || Eval[bool](p, `"copied" in window`) || p.Text(mainButton) != "Copy the command" {
+		t.Error("the text has been reverted, or the command has been copied")
+	}
+
+	Eval[bool](p, `(document.activeElement.select(), true)`)
+	p.Type("#draft-caption-0", "One"+kb.Enter+"two")
+	p.Click(mainButton)
+	p.Wait(`window.copied?.startsWith("parley export") && document.querySelector("#draft-caption-0").value === "One two"`)
+	p.Wait(`document.querySelector("#draft-preview iframe.ready").contentDocument.querySelector("#caption").textContent.includes("One two")`)
+	p.Press(kb.Escape)
+	p.Wait(`document.querySelector(".draft") === null`)
 }

@@ -76,7 +76,7 @@ func TestExtendedExportedFigureInABlog(t *testing.T) {
 		p.Go("/post.html")
 		p.Wait(`getComputedStyle(document.images[0]).colorScheme === "light"`)
 		for _, marker := range []string{"3", "2"} {
-			p.Click(`[data-parley-goto$="#m` + marker + `"]`)
+			p.Click(`[data-parley-goto]:nth-of-type(` + marker + `)`)
 			p.Wait(heard(id, "marker") + `.at(-1)?.marker === ` + marker)
 		}
 		expect("light")

@@ -108,7 +108,7 @@ func TestExtendedFigureOutlivesItsLocalServer(t *testing.T) {
 		}))
 		const id = "one-server-at-a"
 		reader.Wait(`document.images[0].naturalWidth > 0 && document.getElementById("` + id + `").shadowRoot !== null`)
-		reader.Click(`[data-parley-goto="` + id + `#m1"]`)
+		reader.Click(`[data-parley-goto^="` + id + `#"]`)
 		reader.Wait(heard(id, "marker") + `.at(-1)?.caption === ` + quote(lastCaption) + ` ||
 			(document.getElementById("` + id + `").send({type: "play"}), false)`)
 	})

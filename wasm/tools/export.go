@@ -87,6 +87,7 @@ func openEditor(args []js.Value) any {
 
 	editedFigure.Rasterize = rasterize
 	editedFigure.SetLook(paramsOf(args[7]))
+	editedFigure.SetStillMoment(consensus.Time(args[8].Float()))
 	editedFigure.IsStatic = args[4].Bool()
 	editedFigure.IsLocal = args[5].Bool()
 	editedFigure.HandleCommand("format", args[6].String())
@@ -104,7 +105,7 @@ func editorState(d *figureedit.Draft) any {
 		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
 		"known": d.HasCompleteSnippet(), "code": d.LinkCode(), "whole": d.OfflineAddress(),
 		"encoding": d.IsEncoding(), "picture": webworker.ArrayOf(d.File), "posterName": d.PosterName(),
-		"format": d.PictureFormat(), "look": d.Look(),
+		"format": d.PictureFormat(), "look": d.Look(), "wrong": d.IsWrong(),
 	}
 }
 

@@ -22,6 +22,7 @@ let words = {}; // what is said before there is a form
 let opening;
 /** @type {[string, string]} the link code and the look that the page has */
 let kept;
+let accepted = ""; // the link code and the look in the last answer without a wrong field
 
 const sheet = document.createElement("link");
 sheet.rel = "stylesheet";
@@ -30,22 +31,29 @@ document.head.append(sheet);
 
 // ask sends a question to the editor and shows its answer.
 function ask(question) {
-    last = outside.ask(question).then((answer) => {
+    const asked = outside.ask(question).then((answer) => {
         if (!dialog.isConnected) {
             return; // the author has closed the editor
         }
-        if (answer.form) {
-            if (question.edit && (answer.code !== now.code || answer.look !== now.look)) {
-                kept = [answer.code, answer.look];
-                opening.changed(...kept, false);
-            }
-            now = answer;
-            show();
-            return answer;
-        } else {
+        if (!answer.form) {
+            now = {};
             say(answer.why || words.failed);
+            return;
         }
+
+        now = answer;
+        const figure = `${answer.code}?${answer.look}`;
+        if (question.edit && !answer.wrong && figure !== accepted) {
+            kept = [answer.code, answer.look];
+            opening.changed(...kept, false);
+        }
+        if (!answer.wrong) {
+            accepted = figure;
+        }
+        show(asked === last);
+        return answer;
     });
+    last = asked;
     return last;
 }
 
@@ -59,15 +67,26 @@ function say(text) {
 
 const edit = (what, value) => ask({edit: [what, value]});
 
-function show() {
+// isFit reports whether the figure may be saved, copied or closed. If not, the wrong field gets the focus.
+async function isFit() {
+    return !(await edit("check", ""))?.wrong;
+}
+
+/** @param {boolean} isLatest no question is waiting, so the form has all that the author has typed and sent */
+function show(isLatest) {
     const form = document.createElement("div");
     form.innerHTML = now.form; // package figureedit has escaped what people wrote
     mend(dialog.firstChild, form);
+    for (const text of dialog.querySelectorAll("textarea, input[type=text]")) {
+        if (text.readOnly || (isLatest && text !== document.activeElement)) {
+            text.value = text.defaultValue;
+        }
+    }
     preview(document.getElementById("draft-preview"));
     const field = now.focus && document.getElementById(now.focus);
     if (field) {
         field.focus();
-        field.select();
+        now.wrong || field.select(); // the next key would replace a text that only needs shortening
     }
 }
 
@@ -105,8 +124,6 @@ function mend(old, next) {
         old.selected = next.defaultSelected;
     } else if (old.type === "checkbox") {
         old.checked = next.defaultChecked;
-    } else if (old !== document.activeElement && (old.nodeName === "TEXTAREA" || old.nodeName === "INPUT")) {
-        old.value = old.defaultValue; // the text of next may have moved to old
     }
 }
 
@@ -171,8 +188,11 @@ async function keep() {
 
 // copyField puts the text of a field on the clipboard. Articles get the short link of the run, if readers can reach it.
 async function copyField(id) {
+    const fit = isFit();
     const text = async () => {
-        await last;
+        if (!(await fit)) {
+            throw new Error("a field is wrong");
+        }
         if (!now.known && id === "draft-snippet") {
             await keep();
         }
@@ -182,15 +202,19 @@ async function copyField(id) {
         await copy(text());
         edit("copied", id);
     } catch {
-        document.getElementById(id).select();
-        edit("copy-failed", "");
+        if (await fit) {
+            document.getElementById(id).select();
+            edit("copy-failed", "");
+        }
     }
 }
 
 // save offers the figure as a file that needs no server, and shows the HTML for an article that the file has in its
 // first comment (server/picture/offline).
 async function save() {
-    await last;
+    if (!(await isFit())) {
+        return;
+    }
     now.whole || (await keep());
     const address = now.whole; // the author may edit the figure while the server answers
     if (!address) {
@@ -213,7 +237,9 @@ async function save() {
 // picture saves the still that the preview shows, or a GIF. That is encoded a few frames at a time, so Cancel gets through.
 async function picture() {
     const editor = dialog;
-    await last;
+    if (!(await isFit())) {
+        return;
+    }
     const {format} = now;
     let answer = format === "gif" ? await edit("gif", "") : now;
     while (answer?.encoding && editor.open) {
@@ -226,7 +252,7 @@ async function picture() {
 
 // poster saves the figure's poster. The snippet then refers to that file.
 async function poster() {
-    const answer = await edit("poster", "");
+    const answer = (await isFit()) && (await edit("poster", ""));
     answer && outside.save(answer.posterName, "image/svg+xml", answer.picture);
 }
 
@@ -237,6 +263,14 @@ function close() {
 async function closed({target}) {
     sendTyped();
     await last;
+    if (dialog === target && now.wrong) {
+        // The run cannot hold the text, and closing would lose it. A browser does not always let a page cancel Escape.
+        target.returnValue = "";
+        target.showModal();
+        edit("check", "");
+        return;
+    }
+
     target.remove();
     if (dialog !== target) {
         return; // the editor is open again
@@ -251,6 +285,8 @@ async function closed({target}) {
 
 const page = {close, copy: copyField, picture, poster, save, script: () => dialog.close("script")};
 
+let added = 0; // the moment at which the author last added a caption, ns
+
 function act(event) {
     if (event.type === "change") {
         typedField = null; // it is sent below
@@ -259,6 +295,9 @@ function act(event) {
     const element = event.target.closest?.("[data-do], [data-page]");
     if (!element || (event.type === "click") !== (element.nodeName === "BUTTON")) {
         return;
+    }
+    if (element.dataset.do === "add" && event.detail <= 1) {
+        added = here; // a preview that plays moves on between the clicks of a double click
     }
     if (element.dataset.page) {
         const [name, id] = element.dataset.page.split(" ");
@@ -271,7 +310,7 @@ function act(event) {
                 ? "yes"
                 : ""
             : "here" in element.dataset
-              ? String(here)
+              ? String(element.dataset.do === "add" ? added : here)
               : element.value;
     if (element.dataset.do.startsWith("show ")) {
         moment = ""; // the author may have left that caption since it was last shown
@@ -299,9 +338,11 @@ function type(event) {
     }
 }
 
+addEventListener("beforeunload", (event) => dialog?.open && now.wrong && event.preventDefault());
+
 // parleyDraft opens the editor with a run, see share.Outside. says has the texts "loading", "failed" and
-// "close".
-window.parleyDraft = (frames, site, code, example, own, isLocal, format, says, from = {look: "", moment: 0, changed() {}}) => {
+// "close", and from is an Opening.
+window.parleyDraft = (frames, site, code, example, own, isLocal, format, says, from) => {
     dialog = document.createElement("dialog");
     dialog.className = "draft";
     dialog.toggleAttribute("data-own", own);
@@ -314,7 +355,7 @@ window.parleyDraft = (frames, site, code, example, own, isLocal, format, says, f
     dialog.addEventListener("keydown", (event) => event.stopPropagation()); // the page has keys for the run
     document.body.append(dialog);
     dialog.showModal();
-    [opening, kept, words, moment] = [from, [code.split("&")[0], from.look], says, ""];
+    [now, opening, kept, words, moment] = [{}, from, [code.split("&")[0], from.look], says, ""];
     say(words.loading);
     // A server that stores no new runs is of no more use to a figure than a static copy.
     const isStatic = outside.refusesShortLinks || Boolean(document.querySelector("meta[name=parley-relay]"));

@@ -78,7 +78,7 @@ func (d *Draft) isInTimeRange(at consensus.Time) bool {
 	return at >= from && at <= until
 }
 
-// validate returns an error if the title or a caption is not valid.
+// validate returns an error if the recording cannot hold the captions. It ignores texts that are too long; see wrongField.
 func (d *Draft) validate() error {
 	rec := d.recording()
 	return rec.Validate()
@@ -103,10 +103,14 @@ func (d *Draft) takeCaption(index int) scenario.Marker {
 }
 
 // addCaption adds a caption at a moment of the preview, given in nanoseconds. Its initial text describes the
-// latest event.
+// latest event. Readers see only one caption at a moment, so if there is one, the author goes to that instead.
 func (d *Draft) addCaption(_ int, ns string) error {
-	t, _ := strconv.ParseInt(ns, 10, 64)
-	caption := scenario.Marker{At: min(max(0, roundUp(consensus.Time(t))), d.original.End)}
+	caption := scenario.Marker{At: d.previewTime(ns)}
+	if i := d.captionAt(caption.At); i >= 0 {
+		d.focusFieldID, d.previewMoment = captionID(i), scenario.FormatSpan(caption.At)
+		return nil
+	}
+
 	caption.Caption = narrate.LastSentence(d.run, d.run.CursorAt(caption.At))
 	d.focusFieldID = captionID(d.insertCaption(caption))
 	return d.validate()
@@ -125,17 +129,31 @@ func (d *Draft) suggestCaptions(int, string) error {
 	return d.validate()
 }
 
-func (d *Draft) hasCaptionAt(at consensus.Time) bool {
-	return slices.ContainsFunc(d.captions, func(caption scenario.Marker) bool { return caption.At == at })
+// captionAt returns the index of the caption that readers see at a moment, which is the last one there; or -1.
+func (d *Draft) captionAt(at consensus.Time) int {
+	for i, caption := range slices.Backward(d.captions) {
+		if caption.At == at {
+			return i
+		}
+	}
+	return -1
 }
 
-// editCaption replaces the text of a caption, and returns an error if the text is not valid.
+func (d *Draft) hasCaptionAt(at consensus.Time) bool { return d.captionAt(at) >= 0 }
+
+// isCaptionShown reports whether readers see a caption: it is in the time range, and no other hides it.
+func (d *Draft) isCaptionShown(index int) bool {
+	at := d.captions[index].At
+	return d.isInTimeRange(at) && d.captionAt(at) == index
+}
+
+// editCaption replaces the text of a caption, even if it is too long.
 func (d *Draft) editCaption(index int, text string) error {
 	if index >= len(d.captions) || text == texts.Say(d.captions[index].Caption) {
 		return nil // a caption that comes with Parley keeps its translations
 	}
 	d.captions = slices.Clone(d.captions)
-	d.captions[index].Caption = text
+	d.captions[index].Caption = oneLine(text)
 	d.previewMoment = scenario.FormatSpan(d.captions[index].At)
 	return d.validate()
 }
@@ -168,7 +186,8 @@ func (d *Draft) moveCaption(index int, later bool) error {
 }
 
 // adjacentStop returns the moment that is one step later or earlier than from. A step leads to the next event of the
-// synopsis, so it skips routine such as heartbeats. ok is false if there is no such moment.
+// synopsis, so it skips routine such as heartbeats. It also skips moments that have a caption. ok is false if there is
+// no such moment.
 func (d *Draft) adjacentStop(from consensus.Time, later bool) (to consensus.Time, ok bool) {
 	position := d.run.CursorAt(from).Events
 	for {
@@ -180,7 +199,7 @@ func (d *Draft) adjacentStop(from consensus.Time, later bool) (to consensus.Time
 		if next == position || to > d.original.End {
 			return 0, false
 		}
-		if to != from {
+		if !d.hasCaptionAt(to) {
 			return to, true
 		}
 		position = next

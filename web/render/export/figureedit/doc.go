@@ -4,6 +4,7 @@
 //	draft.go     the figure, and what the author does to it ([Draft.HandleCommand])
 //	look.go      the look as a query, in which the page keeps it
 //	caption.go   captions: they are the markers of the recording
+//	typed.go     texts that the author types, and those that are too long
 //	snippet.go   what the author copies: HTML for the article, links for its text
 //	picture.go   the figure as an SVG, a PNG or a GIF
 //	form.go      the form as HTML

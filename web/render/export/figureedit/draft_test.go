@@ -20,12 +20,17 @@ import (
 
 // newDraft returns the figure of a run in which N1 leads from 21 ms on, commits x=1 at 80 ms and crashes at 100 ms.
 func newDraft(t *testing.T) *Draft {
+	const script = "nodes 3\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 50ms request c1 via n1: set x 1\nat 100ms crash n1\n"
+	return draftOf(t, script, 100*consensus.Millisecond)
+}
+
+func draftOf(t *testing.T, text string, end consensus.Time) *Draft {
 	must := func(err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	script, err := scenario.ParseCanonical("nodes 3\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 50ms request c1 via n1: set x 1\nat 100ms crash n1\n")
+	script, err := scenario.ParseCanonical(text)
 	must(err)
 	config, err := catalog.Config(script.Setup)
 	must(err)
@@ -37,7 +42,7 @@ func newDraft(t *testing.T) *Draft {
 	run := new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), script.Setup, presenter.For)
 	must(run.AddEvents(0, events, 0, nil))
-	recording, err := rerun.Record(script, config, 100*consensus.Millisecond, 10_000)
+	recording, err := rerun.Record(script, config, end, 10_000)
 	must(err)
 	code, _ := recording.Link()
 	d, err := New("https://parley.example", code, "", run)
@@ -84,8 +89,7 @@ func TestAStaticSiteSuppliesThePosterThatAServerWouldDraw(t *testing.T) {
 
 func TestAnEditedCaptionKeepsItsPlace(t *testing.T) {
 	d := newDraft(t)
-	d.HandleCommand("add", "50000000")
-	d.HandleCommand("add", "50000000")
+	d.captions = []scenario.Marker{{At: 50 * consensus.Millisecond}, {At: 50 * consensus.Millisecond}}
 	d.HandleCommand("caption 0", "first")
 	if d.captions[0].Caption != "first" {
 		t.Errorf("the captions are %+v", d.captions)
@@ -106,7 +110,7 @@ func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
 		{"later 2", "", "11ms 100ms"},
 		{"caption 2", "text", "11ms 100ms"},
 		{"show 2", "", "11ms 100ms"},
-		{"add", "999000000", "11ms 100ms 100ms"},
+		{"add", "999000000", "11ms 100ms"},
 	} {
 		d.HandleCommand(c.what, c.value)
 		var moments []string
@@ -117,7 +121,7 @@ func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
 			t.Fatalf("after %s the captions are at %q, want %q", c.what, got, c.want)
 		}
 	}
-	if text := d.captions[2].Caption; d.FocusFieldID() != captionID(2) || !strings.HasPrefix(text, "N1 crashes") {
+	if text := d.captions[1].Caption; d.FocusFieldID() != captionID(1) || !strings.HasPrefix(text, "N1 crashes") {
 		t.Errorf("the new caption says %q, and %s has the focus", text, d.FocusFieldID())
 	}
 	d.HandleCommand("show 0", "")
@@ -205,11 +209,11 @@ func TestAFigureFromALocalServerDoesNotDependOnIt(t *testing.T) {
 }
 
 func TestTheMainButtonGivesWhatReadersCanLoad(t *testing.T) {
-	mainButton := regexp.MustCompile(`class="main" data-page="(\w+)`)
+	mainButton := regexp.MustCompile(`class="main" data-page="([^"]+)`)
 	for _, c := range []struct {
 		isLocal, isStatic bool
 		want              string
-	}{{false, false, "copy"}, {false, true, "copy"}, {true, false, "save"}, {true, true, "copy"}} {
+	}{{false, false, "copy draft-snippet"}, {false, true, "copy draft-snippet"}, {true, false, "save"}, {true, true, "copy draft-command"}} {
 		d := newDraft(t)
 		d.IsLocal, d.IsStatic = c.isLocal, c.isStatic
 		form := d.Form()
@@ -217,6 +221,9 @@ func TestTheMainButtonGivesWhatReadersCanLoad(t *testing.T) {
 			if button[1] != c.want {
 				t.Errorf("%+v: a main button does %q", c, button[1])
 			}
+		}
+		if strings.Contains(form, "as a single page") && !strings.Contains(form, `data-page="save"`) {
+			t.Errorf("%+v: the form mentions a single page, but has no button for it", c)
 		}
 		if warns := strings.Contains(form, "cannot reach this server"); warns != c.isLocal {
 			t.Errorf("%+v: the form warns: %t", c, warns)

@@ -71,8 +71,12 @@ func (d *Draft) Form() string {
 	mainButton := fillHTML(`<button type="button" class="main" data-page="copy draft-snippet">{copy}</button>`,
 		"copy", d.copyLabel("draft-snippet", "draft.copy.figure"))
 	exports := d.snippetSection("draft.copy") + d.pageSection("draft.whole")
-	if d.prefersPage() {
+	if d.IsLocal {
 		mainButton = fillHTML(`<button type="button" class="main" data-page="save">{draft.save.figure}</button>`)
+		if d.IsStatic { // only a server that stores the run can make a single page of it
+			mainButton = fillHTML(`<button type="button" class="main" data-page="copy draft-command">{copy}</button>`,
+				"copy", d.copyLabel("draft-command", "draft.command.copy"))
+		}
 		exports = d.pageSection("draft.copy") + d.snippetSection("draft.copy.site")
 	}
 
@@ -80,16 +84,17 @@ func (d *Draft) Form() string {
 		d.captionsSection() + d.lookSection() + exports
 }
 
-// prefersPage reports whether the form's main result is the single page, rather than a snippet that needs a Parley site.
-func (d *Draft) prefersPage() bool { return d.IsLocal && !d.IsStatic }
-
 // localSection returns the notice that readers cannot reach this site, or "" if they can.
 func (d *Draft) localSection() string {
 	if !d.IsLocal {
 		return ""
 	}
-	return fillHTML(`<section><p id="draft-local">{draft.local} ` +
-		`<a class="question" href="docs/embed" target="_blank">{share.guide}</a></p></section>`)
+	notice := texts.Get("draft.local")
+	if d.IsStatic {
+		notice = texts.Get("draft.local.command")
+	}
+	return fillHTML(`<section><p id="draft-local">{notice} `+
+		`<a class="question" href="docs/embed" target="_blank">{share.guide}</a></p></section>`, "notice", notice)
 }
 
 // header returns the heading with the buttons that stay in view, and the problem with the last command.
@@ -98,8 +103,9 @@ func (d *Draft) header(titleKey, mainButton string) string {
 	if len(d.undoStack) == 0 {
 		disabled = " disabled"
 	}
+	_, wrongText := d.wrongField()
 	return fillHTML(`<header><h2 id="draft-heading">{title}</h2><p class="wrong" role="alert">{problem}</p>`+
-		`<button type="button" data-do="undo"`, "title", texts.Get(titleKey), "problem", d.problem) +
+		`<button type="button" data-do="undo"`, "title", texts.Get(titleKey), "problem", cmp.Or(d.problem, wrongText)) +
 		disabled + fillHTML(`>{notice.undo}</button>`) + mainButton +
 		fillHTML(`<button type="button" class="plain icon i-close" data-page="close" aria-label="{pop.close}" title="{pop.close}">`+
 			`</button></header>`)
@@ -123,7 +129,8 @@ func (d *Draft) partsSection() string {
 
 // heightAttribute returns the heights of the figure on a narrow and on a wide screen, separated by a space.
 func (d *Draft) heightAttribute() string {
-	f := scene.FigureOf(d.run, d.captions, d.look.View, d.look.Mode == "play")
+	_, captions := d.fittingTexts()
+	f := scene.FigureOf(d.run, captions, d.look.View, d.look.Mode == "play")
 	return f.Heights()
 }
 
@@ -159,9 +166,14 @@ func (d *Draft) rangeSection() string {
 		c := choice{scenario.FormatSpan(moment.At), wording.FormatDuration(moment.At) + "  " + moment.Caption}
 		from, to = append(from, c), append(to, c)
 	}
-	html := fillHTML(`<section><h3>{draft.where}</h3>`) +
-		dropDown("t", texts.Get("draft.from"), d.look.T, from) +
-		dropDown("until", texts.Get("draft.to"), d.look.Until, to)
+
+	look := d.shownLook()
+	html := fillHTML(`<section><h3>{draft.where}</h3>`)
+	if d.isStill() && !d.stillHasRange() {
+		return html + dropDown("until", texts.Get("draft.moment"), look.Until, to) + `</section>`
+	}
+
+	html += dropDown("t", texts.Get("draft.from"), look.T, from) + dropDown("until", texts.Get("draft.to"), look.Until, to)
 	if scene.HasFlow(d.look.View) && d.pictureFormat != "gif" {
 		details := []choice{{"", texts.Get("draft.detail.auto")}}
 		for _, detail := range scene.Details {
@@ -179,16 +191,16 @@ func (d *Draft) rangeSection() string {
 func (d *Draft) captionsSection() string {
 	html := fillHTML(`<section><h3>{draft.captions}</h3>
 <label class="row"><span>{share.run-title}</span>`+
-		`<input type="text" id="draft-title" data-do="title" maxlength="120" autocomplete="off" value="{title}"></label>
+		`<input type="text" id="draft-title" data-do="title"`+invalidAttribute(d.title, scenario.TitleMax)+` autocomplete="off" value="{title}"></label>
 <p class="aside">{draft.captions.says}</p><ol>`, "title", texts.Say(d.title))
 	for i, caption := range d.captions {
-		outOfRange := ""
-		if !d.isInTimeRange(caption.At) {
-			outOfRange = " data-off"
+		unseen := ""
+		if !d.isCaptionShown(i) {
+			unseen = " data-off"
 		}
-		html += "<li" + outOfRange
+		html += "<li" + unseen
 		html += fillHTML(`><button type="button" class="plain" data-do="show {i}" title="{draft.show}">{time}</button>
-<textarea id="{id}" data-do="caption {i}" rows="2" maxlength="400" aria-label="{says}">{text}</textarea>
+<textarea id="{id}" data-do="caption {i}" rows="2"`+invalidAttribute(caption.Caption, scenario.CaptionMax)+` aria-label="{says}">{text}</textarea>
 <button type="button" class="plain icon i-back" data-do="earlier {i}" aria-label="{draft.earlier}" title="{draft.earlier}">`+
 			`</button>
 <button type="button" class="plain icon i-on" data-do="later {i}" aria-label="{draft.later}" title="{draft.later}"></button>
@@ -242,15 +254,15 @@ func (d *Draft) snippetSection(titleKey string) string {
 	html += fillHTML(`</div>`+
 		`<textarea id="draft-snippet" readonly rows="6" spellcheck="false" aria-label="{title}">{snippet}</textarea>
 <button type="button" class="{class}" data-page="copy draft-snippet">{copy}</button><p class="aside">{note}</p>`,
-		"title", texts.Get(titleKey), "class", buttonClass(!d.prefersPage()),
-		"note", note, "snippet", d.Snippet(), "copy", d.copyLabel("draft-snippet", "share.copy"))
+		"title", texts.Get(titleKey), "class", buttonClass(!d.IsLocal),
+		"note", note, "snippet", d.unlessWrong(d.Snippet), "copy", d.copyLabel("draft-snippet", "share.copy"))
 	if d.snippetFormat == "mdx" {
 		html += fillHTML(`<p class="aside">{note}</p>`, "note", texts.Get("draft.copy.mdx", "url", d.siteURL+"/embed.js"))
 	}
 	if !d.usesServer() && d.snippetFormat != "iframe" && d.snippetFormat != scriptFormat {
 		html += fillHTML(`<button type="button" data-page="poster">{draft.poster}</button>`)
 	}
-	return html + d.linksField("draft-links", "draft.links.says", d.CaptionLinks()) + `</section>`
+	return html + d.linksField("draft-links", "draft.links.says", d.unlessWrong(d.CaptionLinks)) + `</section>`
 }
 
 // linksField returns a field with links to the captions, or "" if there are none. Its note says which figure they control.
@@ -270,21 +282,21 @@ func (d *Draft) pageSection(titleKey string) string {
 	html := fillHTML(`<section><h3>{title}</h3>`, "title", texts.Get(titleKey))
 	html += fillHTML(`<p class="aside">{draft.command.says} <a class="question" href="docs/embed" target="_blank">{share.guide}</a></p>
 <textarea id="draft-command" readonly rows="3" spellcheck="false" aria-label="{draft.command}">{command}</textarea>
-<button type="button" data-page="copy draft-command">{copy}</button>`,
-		"command", d.ExportCommand(), "copy", d.copyLabel("draft-command", "draft.command.copy"))
-	html += d.linksField("draft-command-links", "draft.command.links", d.ExportLinks())
+<button type="button" class="{class}" data-page="copy draft-command">{copy}</button>`, "class", buttonClass(d.IsLocal && d.IsStatic),
+		"command", d.unlessWrong(d.ExportCommand), "copy", d.copyLabel("draft-command", "draft.command.copy"))
+	html += d.linksField("draft-command-links", "draft.command.links", d.unlessWrong(d.ExportLinks))
 	if d.IsStatic {
 		return html + `</section>`
 	}
 
-	isSaved := d.savedHTML != "" && d.savedAddress == d.OfflineAddress()
+	isSaved := !d.IsWrong() && d.savedHTML != "" && d.savedAddress == d.OfflineAddress()
 	html += fillHTML(`<p class="aside links">{draft.whole.says}</p>
-<button type="button" class="{class}" data-page="save">{draft.whole.save}</button>`, "class", buttonClass(d.prefersPage() && !isSaved))
+<button type="button" class="{class}" data-page="save">{draft.whole.save}</button>`, "class", buttonClass(d.IsLocal && !isSaved))
 	if isSaved {
 		html += fillHTML(`<p class="aside">{draft.whole.saved}</p>
 <textarea id="draft-saved" readonly rows="4" spellcheck="false" aria-label="{draft.whole.saved}">{saved}</textarea>
 <button type="button" class="{class}" data-page="copy draft-saved">{copy}</button>`,
-			"saved", d.savedHTML, "class", buttonClass(d.prefersPage()), "copy", d.copyLabel("draft-saved", "share.copy"))
+			"saved", d.savedHTML, "class", buttonClass(d.IsLocal), "copy", d.copyLabel("draft-saved", "share.copy"))
 	}
 	return html + `</section>`
 }

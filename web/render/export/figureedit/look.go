@@ -1,6 +1,7 @@
 package figureedit
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -8,7 +9,6 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/export/snippet"
-	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/scene"
 )
@@ -38,7 +38,7 @@ func (d *Draft) SetLook(params map[string]string) {
 		Theme: oneOf("theme", "light", "dark"), Lang: oneOf("lang", languages...),
 	}
 	d.detail = oneOf("detail", scene.Details...)
-	if from, until := d.timeRange(); from >= until {
+	if from, until := d.rangeOf(d.look); from >= until {
 		d.look.T, d.look.Until = "", ""
 	}
 
@@ -85,17 +85,38 @@ func (d *Draft) validView(list string) string {
 	return list
 }
 
-// validMoment returns a named moment as a time, which stays in place when captions are added or deleted. It returns ""
-// if the run has no such moment.
+// validMoment returns a named moment, or "" if the run does not have it. A marker is replaced by its time, which stays
+// when captions are added or deleted. An event keeps its name, because others may share its time.
 func (d *Draft) validMoment(text string) string {
-	moment, err := playback.ParseNamedMoment(text, d.captions)
-	if err != nil || !playback.Includes(d.run, moment, d.original.End) {
+	switch at, ok := d.timeOf(text); {
+	case !ok || at > d.original.End:
 		return ""
-	}
-	if at := playback.Cursor(d.run, moment).T; at <= d.original.End {
+	case text[0] == 'e':
+		return text
+	default:
 		return scenario.FormatSpan(at)
 	}
-	return ""
+}
+
+// shownLook returns the look with what only a picture needs, which must not change the figure of an article.
+func (d *Draft) shownLook() snippet.Look {
+	look := d.look
+	if d.pictureFormat != "" { // a file cannot follow the reader's system, so its preview must not either
+		look.Theme = cmp.Or(look.Theme, "light")
+	}
+	if !d.isStill() || d.stillEnd == "" {
+		return look
+	}
+
+	look.Until = d.stillEnd
+	from, until := d.rangeOf(look)
+	if from >= until {
+		look.T = "0s"
+	}
+	if until == d.original.End {
+		look.Until = ""
+	}
+	return look
 }
 
 // isSafeInShells reports whether a name needs no quotes in the shells of Unix and of Windows, and cannot be taken for a

@@ -30,18 +30,37 @@ func (d *Draft) isStill() bool { return d.pictureFormat == "svg" || d.pictureFor
 // PictureFormat returns "svg", "png" or "gif", or "" if the author makes a figure for an article.
 func (d *Draft) PictureFormat() string { return d.pictureFormat }
 
-func (d *Draft) setPictureFormat(format string) {
-	d.pictureFormat, d.animation = format, nil
-	if format != "" { // a file cannot follow the reader's system, so its preview must not either
-		d.look.Theme = cmp.Or(d.look.Theme, "light")
-	}
+func (d *Draft) setPictureFormat(format string) { d.pictureFormat, d.animation = format, nil }
+
+// SetStillMoment sets the moment that an SVG or a PNG shows, until the author chooses another one.
+func (d *Draft) SetStillMoment(t consensus.Time) {
+	d.stillEnd = scenario.FormatSpan(min(max(t, 0), d.original.End))
 }
+
+// barePart returns the one of scene.Pictures that a still shows by itself, without a title or a caption. It returns ""
+// if the still is a slide, which has room for all parts.
+func (d *Draft) barePart() string {
+	places, _ := scenario.SplitViews(d.look.View)
+	switch {
+	case !d.isStill() || len(places) > 1:
+		return ""
+	case scene.HasFlow(d.look.View):
+		return "flow"
+	case d.pictureFormat == "svg" && slices.Contains([]string{"ring", "logs", "timeline"}, places[0]):
+		return places[0]
+	}
+	return ""
+}
+
+// stillHasRange reports whether a still depends on where the figure begins.
+func (d *Draft) stillHasRange() bool { return scene.HasFlow(d.look.View) || d.showsPart("timeline") }
 
 func (d *Draft) slide() slide.Slide {
 	s := slide.Slide{
-		Run: d.run, Title: d.title, Markers: d.captions, View: d.look.View, Dark: d.look.Theme == "dark",
+		Run: d.run, View: d.look.View, Dark: d.look.Theme == "dark",
 		RunEnd: d.original.End, Width: slide.Width, Height: slide.Height, Rasterize: d.Rasterize,
 	}
+	s.Title, s.Markers = d.fittingTexts()
 	s.From, s.Until = d.timeRange()
 	return s
 }
@@ -52,10 +71,12 @@ func (d *Draft) drawStill() {
 	still := d.still(d.run.CursorAt(s.Until))
 	still.Dark = s.Dark
 	var err error
-	switch {
+	switch part := d.barePart(); {
+	case d.pictureFormat == "svg" && part == "":
+		d.File = s.SVG(still)
 	case d.pictureFormat == "svg":
-		d.File = d.svg(still)
-	case scene.HasFlow(d.look.View):
+		d.File = d.svg(part, still)
+	case part == "flow":
 		d.File, err = slide.FlowPNG(still, 0, 0, d.Rasterize)
 	default:
 		d.File, err = s.PNG(still)
@@ -64,6 +85,9 @@ func (d *Draft) drawStill() {
 }
 
 func (d *Draft) startGIF() {
+	if d.IsWrong() {
+		return
+	}
 	speedup, _ := strconv.ParseFloat(d.look.Speed, 64)
 	var err error
 	d.animation, err = slide.NewGIF(d.slide(), cmp.Or(speedup, 1))
@@ -89,7 +113,8 @@ func (d *Draft) reportExportError(err error) {
 
 // excerpt returns what stills of the message flow show.
 func (d *Draft) excerpt() scene.Excerpt {
-	e := scene.Excerpt{T: d.look.T, Until: d.look.Until, RunEnd: d.original.End, Detail: d.detail}
+	look := d.shownLook()
+	e := scene.Excerpt{T: look.T, Until: look.Until, RunEnd: d.original.End, Detail: d.detail}
 	if e.T != "" { // the author has chosen a beginning, but T alone would be the end
 		e.Until = cmp.Or(e.Until, scenario.FormatSpan(e.RunEnd))
 	}
@@ -111,22 +136,21 @@ func (d *Draft) still(at view.Cursor) view.Scene {
 	return s
 }
 
-// svg returns the figure's main picture without a title or a caption.
-func (d *Draft) svg(still view.Scene) []byte {
-	part, size := "ring", export.Size{W: 800, H: 600}
-	switch places, _ := scenario.SplitViews(d.look.View); {
-	case scene.HasFlow(d.look.View):
-		part, size = "flow", export.Size{}
-	case slices.Contains(places, "ring"):
-	case slices.Contains(places, "logs"):
-		part, size.H = "logs", logs.Height(d.run)
-	case slices.Contains(places, "timeline"):
+// svg returns one part of the figure without a title or a caption.
+func (d *Draft) svg(part string, still view.Scene) []byte {
+	size := export.Size{W: 800, H: 600}
+	switch part {
+	case "flow":
+		size = export.Size{}
+	case "logs":
+		size.H = logs.Height(d.run)
+	case "timeline":
 		from, until := d.timeRange()
 		still.TimelineStart = from
 		still.TimelineSpan = max(until-from, consensus.Millisecond)
-		part, size = "timeline", export.Size{W: 1200, H: 480}
+		size = export.Size{W: 1200, H: 480}
 	}
-	return export.Picture(part, still, size, display.Schemes[cmp.Or(d.look.Theme, "light")])
+	return export.Picture(part, still, size, display.Schemes[d.shownLook().Theme])
 }
 
 // IsEncoding reports whether a GIF is unfinished. The command encode continues it.
@@ -135,10 +159,10 @@ func (d *Draft) IsEncoding() bool { return d.animation != nil }
 // pictureForm returns the form for a picture. It leaves out the settings that do not affect the file.
 func (d *Draft) pictureForm() string {
 	html := d.header("draft.picture.title", d.saveButton()) + d.pictureSection() + d.rangeSection() + d.partsSection()
-	if d.pictureFormat == "gif" || d.pictureFormat == "png" && !scene.HasFlow(d.look.View) {
+	if d.barePart() == "" || d.IsWrong() {
 		html += d.captionsSection()
 	}
-	html += fillHTML(`<section><h3>{draft.look}</h3>`) + dropDown("theme", texts.Get("draft.theme"), d.look.Theme,
+	html += fillHTML(`<section><h3>{draft.look}</h3>`) + dropDown("theme", texts.Get("draft.theme"), d.shownLook().Theme,
 		[]choice{{"light", texts.Get("draft.theme.light")}, {"dark", texts.Get("draft.theme.dark")}})
 	if d.pictureFormat == "gif" {
 		html += d.lookDropDown("speed")

@@ -1,4 +1,4 @@
-// Package slide writes a figure as a PNG or an animated GIF, for programs that accept neither iframes nor SVG. The caller
+// Package slide writes a figure as an SVG, a PNG or an animated GIF, for programs that accept no iframes. The caller
 // supplies the rasterizer: the page uses a canvas, so it needs no fonts of its own.
 //
 // slide.go draws one moment, gif.go paces and encodes an animation, and palette.go reduces colors.
@@ -6,6 +6,7 @@ package slide
 
 import (
 	"bytes"
+	"cmp"
 	"image"
 	"image/png"
 
@@ -40,10 +41,28 @@ const pngScale = 2
 
 // PNG returns a still of the slide's run at twice the slide's size.
 func (s *Slide) PNG(still view.Scene) ([]byte, error) {
+	return encodePNG(s.render(s.withRange(still), scene.StillCaption(s.Run, still.Cursor, s.Markers), pngScale))
+}
+
+// SVG returns a still of the slide's run. It needs no rasterizer.
+func (s *Slide) SVG(still view.Scene) []byte {
+	caption := scene.StillCaption(s.Run, still.Cursor, s.Markers)
+	drawing, scale := s.draw(s.withRange(still), caption, s.Width, s.Height)
+
+	doc := display.Document{Title: cmp.Or(s.Run.Lang.Say(s.Title), s.Run.Protocol.Title), Description: caption, Scheme: display.Light}
+	if s.Dark {
+		doc.Scheme = display.Dark
+	}
+	w, h := float64(s.Width)/scale, float64(s.Height)/scale
+	return display.RenderSVG(w, h, doc, func(out *display.SVGPrinter, _ bool) { out.PrintDrawing(w, h, drawing, doc.Transparent) })
+}
+
+// withRange returns a still whose timeline covers the slide's time range.
+func (s *Slide) withRange(still view.Scene) view.Scene {
 	if still.Cursor.T > s.From { // otherwise the timeline would be empty, because it draws only the past
 		s.coverRange(&still)
 	}
-	return encodePNG(s.render(still, scene.StillCaption(s.Run, still.Cursor, s.Markers), pngScale))
+	return still
 }
 
 // FlowPNG returns a still of the message flow alone, without a title or a caption; see scene.FlowForPrint.
@@ -74,11 +93,15 @@ func (s *Slide) coverRange(moment *view.Scene) {
 
 func (s *Slide) render(moment view.Scene, caption string, zoom int) *image.RGBA {
 	w, h := zoom*s.Width, zoom*s.Height
+	drawing, scale := s.draw(moment, caption, w, h)
+	return s.Rasterize(drawing, w, h, scale)
+}
+
+func (s *Slide) draw(moment view.Scene, caption string, w, h int) (drawing display.Drawing, scale float64) {
 	moment.Dark = s.Dark
 	_, moment.Stage = scenario.SplitViews(s.View)
 
 	figure := scene.FigureOf(s.Run, s.Markers, s.View, false /* canAct */)
 	figure.FitLogs(s.Run, s.Markers, s.RunEnd)
-	drawing, scale := scene.DrawSlide(moment, figure, s.Run.Lang.Say(s.Title), caption, s.Markers, float64(w), float64(h))
-	return s.Rasterize(drawing, w, h, scale)
+	return scene.DrawSlide(moment, figure, s.Run.Lang.Say(s.Title), caption, s.Markers, float64(w), float64(h))
 }
