@@ -90,8 +90,8 @@ func TestStoredExportFolderIsUpdated(t *testing.T) {
 	needSite(t)
 	dir, _ := copyStored(t, "article", "figures/.parley-export")
 	figures := filepath.Join(dir, "figures")
-	export := func(title string) result {
-		return parley("title "+title+"\nnodes 5\nfor 300ms\n", "export", "-format", "html", "-dir", figures, "-")
+	export := func(title string, flags ...string) result {
+		return parley("title "+title+"\nnodes 5\nfor 300ms\n", append([]string{"export", "-format", "html", "-dir", figures, "-"}, flags...)...)
 	}
 
 	export("Another figure").mustMatch(t, statusOK, `another-figure\.html`)
@@ -103,7 +103,8 @@ func TestStoredExportFolderIsUpdated(t *testing.T) {
 		t.Error("exporting another figure has changed the program of the stored one")
 	}
 
-	export("A stored figure").mustMatch(t, statusOK,
+	export("A stored figure").mustMatch(t, statusUsage, "holds another figure") // only the title is the same
+	export("A stored figure", "-replace").mustMatch(t, statusOK,
 		`Replaced .*a-stored-figure\.html`, `Replaced .*a-stored-figure\.svg`, `Replaced .*a-stored-figure\.phone\.svg`)
 }
 
