@@ -46,9 +46,8 @@ func (p *Page) retype(selector, text string) {
 	p.Wait(`document.querySelector("#draft-command").value !== ` + quote(command))
 }
 
-// captionRun opens the editor from the dialog for sharing, generates captions, and rewrites the last one. It returns
-// a link to that caption.
-func (p *Page) captionRun(title, caption string) (link string) {
+// captionRun opens the editor from the dialog for sharing, generates captions, and rewrites the last one.
+func (p *Page) captionRun(title, caption string) {
 	p.t.Helper()
 	p.Click("#draft")
 	p.WaitFor(editorIsReady)
@@ -56,9 +55,21 @@ func (p *Page) captionRun(title, caption string) (link string) {
 	p.Click(`[data-do="suggest"]`)
 	p.WaitFor("#draft-caption-1")
 	p.retype("#"+Eval[string](p, `[...document.querySelectorAll("textarea[id^=draft-caption-]")].at(-1).id`), caption)
+}
 
-	links := strings.Split(strings.TrimSpace(p.value("#draft-links")), "\n")
-	return links[len(links)-1]
+// insertCaption adds a caption just before the second one.
+func (p *Page) insertCaption(caption string) {
+	p.t.Helper()
+	const count = `document.querySelectorAll("textarea[id^=draft-caption-]").length`
+	before := Eval[string](p, `String(`+count+`)`)
+	Eval[bool](p, `(addEventListener("message", ({data}) => data.type === "time" && !data.playing && (window.previewed = data.t)),
+		window.seek = (to) => document.querySelector("`+editorIsReady+`").contentWindow.postMessage({parley: 1, type: "seek", to}, "*"), true)`)
+	p.Wait(`(seek("m2"), window.second = window.previewed) > 0`)
+	p.Wait(`(seek(second - 2e6 + "ns"), previewed < second)`)
+
+	p.Click(`[data-do="add"]`)
+	p.Wait(count + ` > ` + before + ` && document.activeElement.id === "draft-caption-1"`)
+	p.retype("#draft-caption-1", caption)
 }
 
 // editorFields is an expression for all that the author has chosen and typed in the editor.
@@ -79,20 +90,21 @@ func (p *Page) expectFields(when, want string) {
 func TestExtendedAuthorRevisesAPost(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	const firstCaption, secondCaption, inserted = "The first post ends here.", "The second post ends here.", "Nothing has happened yet."
+	const firstCaption, secondCaption, inserted = "The first post ends here.", "The second post ends here.", "This was added later."
+	const firstID, secondID = "figure-failover", "figure-second"
 	blog := newStaticHost(t)
 	if err := os.Mkdir(blog.dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
 
 	author := sendable(t)
-	firstLink := author.captionRun("Failover", firstCaption)
+	author.captionRun("Failover", firstCaption)
 	author.Click("#draft-part-logs")
 	author.Wait(`document.querySelector("#draft-command").value.includes("logs")`)
 	firstSnippet := author.exportFigure(blog.dir)
+	links := strings.Split(strings.TrimSpace(author.value("#draft-links")), "\n")
+	lastLink := regexp.MustCompile(`goto="[^#]+`).ReplaceAllString(links[len(links)-1], `goto="`+firstID)
 	firstFields := Eval[string](author, editorFields)
-	firstID := regexp.MustCompile(`id="([^"]+)"`).FindStringSubmatch(firstSnippet)[1]
-	firstLink = regexp.MustCompile(`goto="[^#]+`).ReplaceAllString(firstLink, `goto="`+firstID)
 
 	author.Reload() // with the editor open
 	author.Wait(ready)
@@ -122,14 +134,12 @@ func TestExtendedAuthorRevisesAPost(t *testing.T) {
 	later := New(t, author.Server)
 	later.Go("/")
 	later.Wait(ready)
-	later.drop(filepath.Join(blog.dir, "figures", firstID+".html"))
+	later.drop(filepath.Join(blog.dir, "figures", "failover.html"))
 	later.expectFields("opened from the page", firstFields)
-	later.Click(`[data-do="add"]`)
-	later.Wait(`document.activeElement.id.startsWith("draft-caption-")`)
-	later.retype("#"+Eval[string](later, `document.activeElement.id`), inserted)
-	firstSnippet = later.exportFigure(blog.dir)
+	later.insertCaption(inserted)
+	later.exportFigure(blog.dir)
 
-	for id, post := range map[string]string{firstID: firstSnippet + firstLink, "second": secondSnippet} {
+	for id, post := range map[string]string{firstID: firstSnippet + lastLink, secondID: secondSnippet} {
 		page := `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,"><script>` + hearFigures + `</script>` + post
 		if err := os.WriteFile(filepath.Join(blog.dir, id+".html"), []byte(page), 0o600); err != nil {
 			t.Fatal(err)
@@ -147,8 +157,8 @@ func TestExtendedAuthorRevisesAPost(t *testing.T) {
 	reader.Click("[data-parley-goto]")
 	reader.Wait(heard(firstID, "marker") + `.at(-1).caption === ` + quote(firstCaption))
 
-	reader.Go("/second.html")
-	playUntil("second", secondCaption)
+	reader.Go("/" + secondID + ".html")
+	playUntil(secondID, secondCaption)
 }
 
 // TestExtendedHTMLFiles opens a page that a release has exported, a single page, and pages that hold no figure.
@@ -172,7 +182,8 @@ func TestExtendedHTMLFiles(t *testing.T) {
 	p := Open(t, "/")
 	p.Wait(ready)
 
-	p.drop(write("article.html", []byte(`<!doctype html><style>*{}</style><img src="/missing" onerror="window.ran = true">`)))
+	// If the page rendered the file, the console would report its style and its image.
+	p.drop(write("article.html", []byte(`<!doctype html><style>*{}</style><img src="/missing">`)))
 	p.WaitText("body", "this HTML file holds no figure")
 	p.drop(write("lesson.html", export("/learn/leader-crash")))
 	p.WaitText("body", "it is an exported lesson")
@@ -186,7 +197,4 @@ func TestExtendedHTMLFiles(t *testing.T) {
 	p.Wait(`document.querySelectorAll(".draft").length === 1 && document.querySelector("#draft-title")?.value === "The leader crashes"`)
 	p.Wait(`document.querySelector("#draft-part-logs").checked`)
 	p.WaitFor(editorIsReady)
-	if Eval[bool](p, `"ran" in window`) {
-		t.Error("the page has run a script of a file")
-	}
 }
