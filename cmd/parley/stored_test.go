@@ -125,3 +125,37 @@ func TestExtendedStoredSiteIsUpdated(t *testing.T) {
 		t.Error("the folder lacks the new site, or the user's file")
 	}
 }
+
+func TestStoredPageIsASource(t *testing.T) {
+	needSite(t)
+	dir, _ := copyStored(t, "article", "figures/.parley-export")
+	page := filepath.Join(dir, "figures", "a-stored-figure.html")
+	run := parley("", "link", page)
+	run.mustMatch(t, statusOK, "title A stored figure")
+
+	parley("", "export", page, "-dir", filepath.Dir(page)).mustMatch(t, statusOK, `Replaced .*a-stored-figure\.html`)
+	if again := parley("", "link", page); again != run {
+		t.Errorf("the figure has changed to %+v", again)
+	}
+}
+
+// Commit 8f9ce5a4e exported run.txt, with a marker of version 2. Of the figure, the fixture keeps only the page.
+func TestStoredMarkerKnowsItsFilesAndItsScript(t *testing.T) {
+	needSite(t)
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/stored/8f9ce5a4e/article")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	const page = "figures/a-stored-script.html"
+	stored := textOfFile(t, page)
+	writeFiles(t, ".", map[string]string{
+		"figures/" + exportMarker: textOfFile(t, "figures/_"+exportMarker),
+		"run.txt":                 textOfFile(t, "run.txt") + "at 200ms mark Still one.\n",
+		page:                      stored + "<p>Mine</p>",
+	})
+	exportFigure("run.txt").mustMatch(t, statusUsage, "has been edited")
+
+	writeFiles(t, ".", map[string]string{page: stored})
+	exportFigure("run.txt").mustMatch(t, statusOK, "Replaced")
+}
