@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -102,8 +101,8 @@ func TestExtendedAuthorRevisesAPost(t *testing.T) {
 	author.Click("#draft-part-logs")
 	author.Wait(`document.querySelector("#draft-command").value.includes("logs")`)
 	firstSnippet := author.exportFigure(blog.dir)
-	links := strings.Split(strings.TrimSpace(author.value("#draft-links")), "\n")
-	lastLink := regexp.MustCompile(`goto="[^#]+`).ReplaceAllString(links[len(links)-1], `goto="`+firstID)
+	links := strings.Split(strings.TrimSpace(author.value("#draft-command-links")), "\n")
+	lastLink := links[len(links)-1]
 	firstFields := Eval[string](author, editorFields)
 
 	author.Reload() // with the editor open
