@@ -133,6 +133,7 @@ func TestAnExportedPageIsItsFiguresSource(t *testing.T) {
 	writeFiles(t, ".", map[string]string{"post.html": exportFigure("/learn/leader-crash").stdout})
 	parley("", "run", "post.html").mustMatch(t, statusUsage, "post.html: this page holds no run")
 	parley("", "run", "figures/leader-crash.html").mustMatch(t, statusUsage, "this is a lesson")
+	exportFigure("figures/leader-crash.html", "figures/mine.html").mustMatch(t, statusOK, `skipped .*leader-crash\.html`, "figure-mine")
 }
 
 func TestExportWritesAFile(t *testing.T) {
