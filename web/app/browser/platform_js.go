@@ -130,7 +130,7 @@ func (o *outside) OpenFigureEditor(r share.EditorRequest) {
 	changed = callback.Func(func(args []js.Value) {
 		if isClosed := args[2].Bool(); isClosed { // each edit has been reported before
 			changed.Release()
-		} else if r.OnEdit != nil {
+		} else {
 			r.OnEdit(args[0].String(), args[1].String())
 		}
 		o.browser.afterInput()
@@ -138,7 +138,7 @@ func (o *outside) OpenFigureEditor(r share.EditorRequest) {
 
 	says := map[string]any{"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close")}
 	opening := map[string]any{"look": r.Look, "moment": int64(r.Moment), "changed": changed}
-	o.Call("draft", arraysOf(r.Frames), r.SiteURL, r.LinkCode, r.ScenarioName, r.OnEdit != nil, r.IsLocal, r.PictureFormat, says, opening)
+	o.Call("draft", arraysOf(r.Frames), r.SiteURL, r.LinkCode, r.ScenarioName, r.IsOwnRun, r.IsLocal, r.PictureFormat, says, opening)
 }
 
 func (o *outside) SendEngine(digest uint64, name string, file []byte) {

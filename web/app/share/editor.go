@@ -12,7 +12,8 @@ type EditorRequest struct {
 	PictureFormat string         // of the picture to show first, or "" to make a figure for an article
 	Look          string         // see Share.Look
 	Moment        consensus.Time // the moment that the page shows
-	OnEdit        EditHandler    // nil if the page does not keep the edits
+	IsOwnRun      bool           // the edited run becomes the visitor's own
+	OnEdit        EditHandler
 }
 
 // An EditHandler is called after each edit of a figure. The link code holds the title and the captions.
@@ -46,8 +47,31 @@ func (s *Share) openEditor(isOwnRun bool, pictureFormat string) {
 			request.Look = s.Look
 		}
 		if isOwnRun && !s.player.IsComparing() { // opening the edited run would end the comparison
-			request.OnEdit = s.FollowEditor()
+			request.IsOwnRun, request.OnEdit = true, s.FollowEditor()
+		} else {
+			s.resumeDraft(&request)
 		}
 		s.Platform.OpenFigureEditor(request)
 	})
+}
+
+// draft holds the edits of a figure whose run the page cannot replace, as in a comparison or a room.
+type draft struct{ linkCode, look string }
+
+// resumeDraft makes the editor open with the edits that this page has seen for the same run, and keeps further ones.
+func (s *Share) resumeDraft(request *EditorRequest) {
+	original := s.Link.Code
+	if d, ok := s.drafts[original]; ok {
+		request.LinkCode, request.Look = d.linkCode+s.Stage.LinkParameter(), d.look
+		if d.linkCode != original {
+			request.ScenarioName = ""
+		}
+	}
+
+	request.OnEdit = func(linkCode, look string) {
+		if s.drafts == nil {
+			s.drafts = map[string]draft{}
+		}
+		s.drafts[original] = draft{linkCode, look}
+	}
 }

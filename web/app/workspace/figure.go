@@ -106,10 +106,19 @@ func (v Version) withCaptions(rec *replay.Recording) Version {
 // the text is a revision of the open run, which it is if it has the same setup or the same title.
 func (w *Workspace) OpenEditedScript(text, script string) {
 	open, look := w.Player.Sides[0].Script, ""
-	if title := titleOf(script); setupOf(script) == setupOf(open) || title != "" && title == titleOf(open) {
+	if clusterOf(script) == clusterOf(open) {
 		look = w.Share.Look
+	} else if title := titleOf(script); title != "" && title == titleOf(open) {
+		// It may also be another post's figure of that title, so the export has to ask before it replaces the file.
+		isName := func(parameter string) bool { return strings.HasPrefix(parameter, "name=") }
+		look = strings.Join(slices.DeleteFunc(strings.Split(w.Share.Look, "&"), isName), "&")
 	}
 	w.openText(text, nil, look)
+}
+
+// clusterOf returns the setup of a script, without its title and its length.
+func clusterOf(script string) string {
+	return scenario.Edit(script, func(s *scenario.Script) { *s = scenario.Script{Setup: s.Setup} })
 }
 
 func titleOf(script string) (title string) {

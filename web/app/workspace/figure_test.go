@@ -199,3 +199,24 @@ func TestStoredVersionWithoutALookOpens(t *testing.T) {
 	pagetest.Expect(t, "the line is read", ok, true)
 	pagetest.Expect(t, "the version", v.Encode(), line+"\t\"\"")
 }
+
+func TestAFigureOfAComparisonKeepsItsEdits(t *testing.T) {
+	_, p := newAuthor(t)
+	p.Acted(p.ToggleCompare)
+	editor := openEditor(p)
+	edited := captioned(t, editor, "one")
+	p.Acted(func() { editor.OnEdit(edited, postLook) })
+
+	again := openEditor(p)
+	pagetest.Contains(t, "the editor's run", again.LinkCode, edited)
+	pagetest.Expect(t, "its look", again.Look, postLook)
+	pagetest.Expect(t, "comparing", p.Player.IsComparing(), true)
+}
+
+func TestAnotherRunOfTheSameTitleGetsNoFileName(t *testing.T) {
+	_, p := newAuthor(t)
+	p.Acted(func() { p.OpenFigure(pagetest.LeaderCrash, postLook) })
+	script := "title " + p.Share.Title + "\nnodes 3\n"
+	p.Acted(func() { p.OpenEditedScript(script, script) })
+	pagetest.Expect(t, "the look", p.Share.Look, strings.Replace(postLook, "name=post&", "", 1))
+}
