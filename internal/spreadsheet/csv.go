@@ -2,28 +2,25 @@
 package spreadsheet
 
 import (
+	"encoding/csv"
 	"strings"
 	"unicode"
 )
 
-// CSV returns the rows as a file. It begins with a byte order mark, without which spreadsheets misread names that are
-// not ASCII.
+// CSV returns the rows as a file. The page adds a byte order mark when it saves one (web/static/shared/save.js).
 func CSV(rows [][]string) string {
 	var b strings.Builder
-	b.WriteString("\ufeff")
+	w := csv.NewWriter(&b)
+	w.UseCRLF = true
 	for _, row := range rows {
-		b.WriteString(csvRow(row))
+		cells := make([]string, len(row))
+		for i, cell := range row {
+			cells[i] = EscapeFormulas(cell)
+		}
+		_ = w.Write(cells) // writing to a string cannot fail
 	}
+	w.Flush()
 	return b.String()
-}
-
-// csvRow writes a line of CSV. Package encoding/csv is not used, because it would add fmt to the page's download.
-func csvRow(cells []string) string {
-	quoted := make([]string, len(cells))
-	for i, cell := range cells {
-		quoted[i] = `"` + strings.ReplaceAll(EscapeFormulas(cell), `"`, `""`) + `"`
-	}
-	return strings.Join(quoted, ",") + "\r\n"
 }
 
 // formulaPrefixes are the characters with which a formula begins in a spreadsheet.

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"encoding/csv"
 	"errors"
 	"slices"
 	"strconv"
@@ -40,18 +41,21 @@ func (r Results) Value(run, measure int) int64 { return r.Values[run*len(r.Measu
 // an empty field.
 func (r Results) CSV() string {
 	var b strings.Builder
+	w := csv.NewWriter(&b)
 	writeLine := func(settings [2]string, seed string, value func(measure int) string) {
+		var fields []string
 		for i, a := range r.Axes {
-			if a.Name != "" {
-				b.WriteString(csvField(settings[i]) + ",")
+			if a.Name != "" { // a setting can come from a stranger's link, so a spreadsheet must not take it for a formula
+				fields = append(fields, spreadsheet.EscapeFormulas(settings[i]))
 			}
 		}
-		b.WriteString(seed)
+		fields = append(fields, seed)
 		for m := range r.Measures {
-			b.WriteString("," + value(m))
+			fields = append(fields, value(m))
 		}
-		b.WriteString("\n")
+		_ = w.Write(fields) // writing to a string cannot fail
 	}
+
 	writeLine([2]string{r.Axes[0].Name, r.Axes[1].Name}, "seed", func(m int) string {
 		return strings.TrimSuffix(r.Measures[m].Name+" ("+r.Measures[m].Unit+")", " ()")
 	})
@@ -62,17 +66,8 @@ func (r Results) CSV() string {
 			}
 		}
 	}
+	w.Flush()
 	return b.String()
-}
-
-// csvField returns the value of a setting as a CSV field. Such a value can come from a stranger's link, so a
-// spreadsheet must not take it for a formula.
-func csvField(text string) string {
-	text = spreadsheet.EscapeFormulas(text)
-	if strings.Contains(text, `"`) {
-		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
-	}
-	return text
 }
 
 // formatValue returns a value as a decimal number, or neverText if it is Never.

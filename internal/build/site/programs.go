@@ -73,25 +73,13 @@ func (s *siteSource) addPrograms(workDir string) (err error) {
 	return s.addListings(os.DirFS("."))
 }
 
-// readGoLoader returns wasm_exec.js of the installed version of Go, changed to keep byte order marks.
+// readGoLoader returns wasm_exec.js of the installed version of Go.
 func readGoLoader() ([]byte, error) {
 	goroot, err := queryGo("env", "GOROOT")
 	if err != nil {
 		return nil, fmt.Errorf("ask for Go's folder: %w", err)
 	}
-	loader, err := os.ReadFile(filepath.Join(goroot[0], "lib", "wasm", "wasm_exec.js"))
-	if err != nil {
-		return nil, err
-	}
-
-	// Go's decoder drops a byte order mark at the start of every string that is passed to JavaScript. CSV files need
-	// theirs. Despite its name, ignoreBOM keeps the mark.
-	const decoder = `new TextDecoder("utf-8")`
-	before, after, found := strings.Cut(string(loader), decoder)
-	if !found {
-		return nil, fmt.Errorf("wasm_exec.js of this Go version has no %s; update readGoLoader", decoder)
-	}
-	return []byte(before + `new TextDecoder("utf-8", {ignoreBOM: true})` + after), nil
+	return os.ReadFile(filepath.Join(goroot[0], "lib", "wasm", "wasm_exec.js"))
 }
 
 // firstPictures returns the animated pictures of the default run, which a new visitor sees while the program loads.

@@ -1,4 +1,5 @@
-import {fetchText, pngOf, save, snippetOf} from "./files.js";
+import {fetchText, pngOf, snippetOf} from "./files.js";
+import {saveBlob} from "../shared/save.js";
 import {watchInputs} from "./inputs.js";
 import {Job} from "./job.js";
 import {watchPoints} from "./points.js";
@@ -161,11 +162,11 @@ export class Experiment {
     }
 
     async saveSVG() {
-        save(`${this.root.dataset.name}.svg`, new Blob([await this.#picture()], {type: "image/svg+xml"}));
+        saveBlob(`${this.root.dataset.name}.svg`, new Blob([await this.#picture()], {type: "image/svg+xml"}));
     }
 
     async savePNG() {
-        save(
+        saveBlob(
             `${this.root.dataset.name}.png`,
             await pngOf(await this.#picture(), getComputedStyle(this.root).colorScheme),
         );
@@ -175,7 +176,7 @@ export class Experiment {
         const csv = this.#job
             ? (await this.#job.ask({do: "csv"})).csv
             : await fetchText(inSite(`/experiments/${this.root.dataset.name}.csv`));
-        save(`${this.root.dataset.name}.csv`, new Blob([csv], {type: "text/csv"}));
+        saveBlob(`${this.root.dataset.name}.csv`, new Blob([csv], {type: "text/csv"}));
     }
 
     async share() {

@@ -11,13 +11,6 @@ export async function fetchText(url) {
     return response.text();
 }
 
-// save offers a file to the reader.
-export function save(name, blob) {
-    const link = Object.assign(document.createElement("a"), {href: URL.createObjectURL(blob), download: name});
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-}
-
 // pngOf returns a plot as a PNG with twice its size, in the colors that the page has now.
 export async function pngOf(svg, scheme) {
     const themed = svg.replace('style="color-scheme:light dark', `style="color-scheme:${scheme}`);
@@ -43,3 +36,5 @@ export async function snippetOf(svg, picture, figure) {
     });
     return snippet;
 }
+
+export {saveBlob as save} from "../shared/save.js";
