@@ -50,6 +50,11 @@ func (f Questions) InBounds() bool {
 		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionFromLesson })
 }
 
+// InBounds reports whether the kinds of the questions are valid.
+func (f ClosedQuestions) InBounds() bool {
+	return !slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionFromLesson })
+}
+
 // InBounds reports whether the texts and lists are short enough.
 func (f *Hello) InBounds() bool {
 	return max(len(f.Room), len(f.Token)) <= TokenMax && len(f.Name) <= NameMax &&

@@ -22,7 +22,7 @@ var frameTypes = wire.Union{
 	// Answers.
 	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, ScriptChecked{}, Verdict{},
 	Link{}, Library{}, LogsChecked{}, ResponsesChecked{}, Progress{}, Solved{},
-	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{}, OwnerKey{},
+	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{}, OwnerKey{}, ClosedQuestions{},
 }
 
 // ErrFrame is wrapped by every error of Decode.

@@ -66,7 +66,7 @@
 // Advance and no Verify. An ActLine happens when it arrives, whatever its At, and is
 // answered by Acted or Refused. Conduct and Load are answered by Room or Refused. After Load, the
 // frames of Open begin again. The relay sends Questions after each change of them. Choose is answered by
-// Questions or Refused.
+// Questions or Refused. ClosedQuestions carries the results of the class.
 //
 // On the WebSocket, a tab (package tab) begins with Hello. The relay answers with Joined, Room and the part of the trace
 // that the tab lacks; or with Wanted; or it closes the socket with one of the Close codes. Opened precedes the trace if
@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 73
+const Version = 74
 
 // Partial is a bit of the request number. It is set in each frame of an answer that more frames follow. The first frame
 // without it ends the answer, whatever its type, and whether it comes from a worker or from a room.

@@ -58,6 +58,22 @@ type (
 		Member uint32
 		Choice Choice
 	}
+	// ClosedQuestions are closed questions of the room's run that somebody has answered or missed. The page merges them
+	// by Run and Number: a later copy replaces an earlier one. A tab gets all of them when it joins, reconnects or
+	// becomes an owner's, in several frames if necessary. After that it gets each one when it closes or changes.
+	//
+	// Owners get all answers. A guest gets only the questions that they answered or missed, with only their own entry.
+	ClosedQuestions struct {
+		Run     uint32 // as Room.RunNumber
+		List    []Question
+		Names   []MemberName // only for owners: everybody who occurs in List, including members who are gone
+		Dropped uint32       // how many closed questions of this run the room has dropped, because it keeps only so many
+	}
+	// MemberName is the name of a present or former member.
+	MemberName struct {
+		Member uint32
+		Name   string
+	}
 )
 
 // QuestionMode is how a room asks its members questions. Each mode includes those before it.

@@ -57,7 +57,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 	case frame.Room:
 		t.runNumber = f.RunNumber
 		t.holdsSeat = slices.ContainsFunc(f.Seats, func(s frame.Seat) bool { return s.Member == t.memberNumber })
-	case frame.Acted, frame.Refused, frame.Past, frame.Questions, frame.OwnerKey:
+	case frame.Acted, frame.Refused, frame.Past, frame.Questions, frame.ClosedQuestions, frame.OwnerKey:
 	default:
 		t.platform.Report("the relay sent a frame that it may not send")
 		return
