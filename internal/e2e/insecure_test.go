@@ -73,7 +73,7 @@ func (p *Page) expectGradeFile(button, student string) {
 	for _, b := range Eval[[]int](p, `saved.arrayBuffer().then((buffer) => [...new Uint8Array(buffer)])`) {
 		file = append(file, byte(b))
 	}
-	if !strings.HasPrefix(string(file), "\xef\xbb\xbf\"") || !strings.Contains(string(file), "\n\""+student+`",`) {
+	if !strings.HasPrefix(string(file), "\ufeff") || strings.Count(string(file), "\ufeff") != 1 || !strings.Contains(string(file), "\n"+student+",") {
 		p.t.Errorf("%s saved %q, want one byte order mark and a row for %s", button, file, student)
 	}
 }
