@@ -147,6 +147,10 @@ func checkStoredLessonRoom(t *testing.T, url string, seen seenRoom) {
 		list[0].Open || !slices.Equal(list[0].Given, answers) {
 		t.Errorf("the questions are %+v, want that of step 3, closed, with the answers %v", list, answers)
 	}
+	if list := v.Results.List; len(list) != 1 || list[0].Index != 3 || !slices.Equal(list[0].Given, answers) {
+		t.Errorf("the results are %+v, want that question", list)
+	}
+	expectStored(t, "the names in the results", fmt.Sprint(v.Results.Names), "[{2 Student 1} {3 学生 2}]")
 
 	newcomer := enterStoredRoom(t, url, seen.ID, "", func(v *bot.View) bool { return v.Connection.State != frame.Connecting })
 	expectStored(t, "the state of a newcomer", newcomer.Connection.State, frame.Knocking)
@@ -171,7 +175,7 @@ func openStoredRoom(t *testing.T, url string, seen seenRoom, title string) bot.V
 	}
 
 	v := enterStoredRoom(t, url, seen.ID, seen.Tokens[0], func(v *bot.View) bool {
-		hasQuestions := v.Room.Lesson == "" || v.Questions.Mode != frame.AsksNever
+		hasQuestions := v.Room.Lesson == "" || v.Questions.Mode != frame.AsksNever && v.Results.Run != 0
 		return v.Room.Restarted || len(v.Room.Seats) > 0 && v.Head.EventCount >= seen.Events && hasQuestions
 	})
 	expectStored(t, "the title", v.Room.Title, title)

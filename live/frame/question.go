@@ -32,7 +32,7 @@ type (
 	// after each change. While a question is open, members see no answers but their own (Hidden).
 	Questions struct {
 		Mode       QuestionMode
-		MillisLeft uint32 // how long the World still waits for answers, at most AnswerMillisMax; 0: it does not wait
+		MillisLeft uint32 // how long the World still waits for the answers (of this member, if excused), at most AnswerMillisMax; 0: it does not wait
 		List       []Question
 		LessonStep uint32 // the last step of the lesson that was shown, from 1; 0: none
 		LessonWait LessonWait
@@ -51,7 +51,7 @@ type (
 		Open    bool             // the room still accepts answers
 		Right   Choice           // the correct answer, as the run has shown it, or NotKnownYet
 		Given   []MemberAnswer   // the answers so far
-		Missed  []uint32         // the members who had the whole countdown and gave no answer; set when it runs out
+		Missed  []uint32         // the members who were reachable for their whole countdown and gave no answer; set when it closes
 	}
 	// MemberAnswer is the answer of one member to a Question.
 	MemberAnswer struct {
@@ -60,7 +60,8 @@ type (
 	}
 	// ClosedQuestions are closed questions of the room's run that somebody has answered or missed. The page merges them
 	// by Run and Number: a later copy replaces an earlier one. A tab gets all of them when it joins, reconnects or
-	// becomes an owner's, in several frames if necessary. After that it gets each one when it closes or changes.
+	// becomes an owner's, also those of a run that could not be replayed (Room.Restarted).
+	// After that it gets each one when it closes or changes.
 	//
 	// Owners get all answers. A guest gets only the questions that they answered or missed, with only their own entry.
 	ClosedQuestions struct {

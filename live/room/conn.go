@@ -18,6 +18,7 @@ type conn struct {
 	lastActAt      consensus.Time // the time in its latest frame.ActLine, or in a later frame.Load
 	lastReceivedAt RealTime
 	pingQueriedAt  RealTime // when the relay was asked for its last ping; 0: it was not
+	probedAt       RealTime // when probeIfSilent sent a probe that has no reply yet; 0: there is none
 
 	frameBucket, byteBucket limit.Bucket // the rate limits for what it sends
 
@@ -92,6 +93,7 @@ func (r *Room) handleFrame(now RealTime, c *conn, message []byte) {
 	}
 
 	r.rejectSecondTab(c)
+	r.noteHeard(c)
 	switch f := f.(type) {
 	case *frame.Done:
 		r.handleDone(now, c, f, len(message))

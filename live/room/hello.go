@@ -83,8 +83,9 @@ func (r *Room) rejectSecondTab(c *conn) {
 
 // connectMember connects a tab to its member, and sends it the room, the setup and its work. The trace follows.
 func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *frame.Hello) {
-	if m.name == defaultName { // a member who comes back may have another name by now
+	if m.name == defaultName || m.name == numberedName(defaultName, m.number) { // they may have a name by now
 		m.name = cleanName(hello.Name)
+		r.distinguish(m, r.members)
 	}
 	r.distinguishGuests()
 	if m.hungUpWorker != 0 && m.hungUpWorker != hello.Instance { // the page was reloaded
@@ -103,6 +104,7 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *frame.Hell
 	if resumed := r.resumeTrace(c, hello); !resumed {
 		r.sendSetup(c)
 	}
+	r.sendAllResults(c)
 	r.resumeSeats(now, c, hello)
 }
 

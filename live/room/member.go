@@ -78,31 +78,47 @@ func (r *Room) chargeRequest(now RealTime, m *member, cost int) error {
 }
 
 func (r *Room) renameMember(now RealTime, m *member, name string) error {
-	if name = cleanName(name); name == m.name {
-		return nil
-	}
-	if !r.allowVisibleChange(now, m) {
+	before := m.name
+	m.name = cleanName(name)
+	r.distinguish(m, r.members)
+	if m.name != before && !r.allowVisibleChange(now, m) {
+		m.name = before
 		return errors.New("you have changed your name too often: try again in 20 s")
 	}
-	m.name = name
 	r.distinguishGuests()
 	return nil
 }
 
-// distinguishGuests appends their number to the names of guests who could otherwise pass for an owner. A refusal would not
-// do: the guest may have come first, or be a namesake.
+// distinguishGuests appends their number to the names of guests who could otherwise pass for an owner, or for somebody
+// who came earlier. A refusal would not do: the guest may have come before the owner, or be a namesake.
 func (r *Room) distinguishGuests() {
-	for _, owner := range r.members {
-		if !owner.isOwner || owner.name == defaultName {
-			continue
-		}
-		for _, m := range r.members {
-			if !m.isOwner && strings.EqualFold(m.name, owner.name) {
-				suffix := " (" + strconv.Itoa(int(m.number)) + ")"
-				m.name = strings.ToValidUTF8(m.name[:min(len(m.name), frame.NameMax-len(suffix))], "") + suffix
-			}
+	rivals := slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool { return !m.isOwner })
+	for _, m := range r.members {
+		if !m.isOwner {
+			r.distinguish(m, rivals)
+			rivals = append(rivals, m)
 		}
 	}
+}
+
+// distinguish appends a number to the name of a guest, if one of the rivals or a former member has the same name. Owners
+// keep their names, because each of their tabs is a member.
+func (r *Room) distinguish(m *member, rivals []*member) {
+	hasSameName := func(other *member) bool {
+		isNamelessOwner := other.isOwner && other.name == defaultName
+		return other != m && !isNamelessOwner && strings.EqualFold(other.name, m.name)
+	}
+	hadSameName := func(former frame.MemberName) bool { return strings.EqualFold(former.Name, m.name) }
+
+	chosen := m.name
+	for n := m.number; !m.isOwner && (slices.ContainsFunc(rivals, hasSameName) || slices.ContainsFunc(r.formerMembers, hadSameName)); n++ {
+		m.name = numberedName(chosen, n) // somebody may have typed that very name
+	}
+}
+
+func numberedName(name string, number uint32) string {
+	suffix := " (" + strconv.Itoa(int(number)) + ")"
+	return strings.ToValidUTF8(name[:min(len(name), frame.NameMax-len(suffix))], "") + suffix
 }
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.
@@ -120,7 +136,7 @@ func (r *Room) allowCrash(m *member) bool {
 }
 
 // forgetMember drops a member, with their answers to open questions. So nobody can vote again and again as a newcomer,
-// and a question has no more answers than the room has members.
+// and a question has no more answers than the room has members. Their results stay, with their name.
 func (r *Room) forgetMember(m *member) {
 	r.members = slices.DeleteFunc(r.members, func(other *member) bool { return other == m })
 	for i := range r.questions.list {
@@ -128,6 +144,9 @@ func (r *Room) forgetMember(m *member) {
 			q.removeAnswer(m)
 			r.questions.changed = true
 		}
+	}
+	if r.membersInResults()[m.number] {
+		r.formerMembers = append(r.formerMembers, frame.MemberName{Member: m.number, Name: m.name})
 	}
 }
 

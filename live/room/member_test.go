@@ -81,10 +81,10 @@ func TestEachMemberMayChangeTheirNameThreeTimesAtOnce(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 3)
 	for _, x := range tabs[1:3] {
 		for _, name := range []string{"A", "A", "B", "C", "D"} { // the same name again is no change
-			x.ask(frame.Conduct{Verb: frame.Rename, Text: name})
+			x.ask(frame.Conduct{Verb: frame.Rename, Text: x.name + name})
 		}
 		l.until(Second)
-		if l.room.memberByNumber(x.joined.Member).name != "C" || len(x.refused) != 1 {
+		if l.room.memberByNumber(x.joined.Member).name != x.name+"C" || len(x.refused) != 1 {
 			t.Errorf("%s is called %s after the refusals %q", x.name, l.room.memberByNumber(x.joined.Member).name, x.refused)
 		}
 	}

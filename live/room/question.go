@@ -42,6 +42,7 @@ type questions struct {
 	lastWonTerm     consensus.Term
 	changed         bool // the questions have changed since lastSentAt
 	lastSentAt      RealTime
+	unsentResults   []frame.Question // for broadcastResults
 }
 
 // question is a frame.Question, with what the room needs to find the right answer. Its exported fields are stored.
@@ -52,8 +53,11 @@ type question struct {
 	IsDelivered bool             // QuestionWillAccept: the request has arrived
 	Present     []uint32         // the members who have been able to answer since the countdown began
 	Asleep      []uint32         // those who have dropped out of Present during a pause
+	Heard       []uint32         // those whose tabs have replied to a probe since the countdown began
 
-	outlastsNext bool // it stays when the next question is added, because no member has seen its answer yet
+	outlastsNext  bool         // it stays when the next question is added, because no member has seen its answer yet
+	isReported    bool         // the tabs have got it as a result
+	reportedRight frame.Choice // the right answer that it had then
 }
 
 func (q *question) isAnsweredBy(m *member) bool {
@@ -112,10 +116,11 @@ func (r *Room) trackElections(e *trace.Event) {
 // there is nothing to predict. A lesson still asks its own questions.
 func (r *Room) asksAboutRun() bool { return r.questionMode != frame.AsksNever && !r.world.IsManual() }
 
-// withdraw removes the questions that events have raised.
-func (qs *questions) withdraw() {
+// withdrawQuestions removes the questions that events have raised.
+func (r *Room) withdrawQuestions() {
+	qs := &r.questions
 	before := len(qs.list)
-	qs.list = slices.DeleteFunc(qs.list, func(q question) bool { return q.Kind != frame.QuestionFromLesson })
+	r.retireQuestions(func(q question) bool { return q.Kind != frame.QuestionFromLesson })
 	qs.changed = qs.changed || len(qs.list) < before
 	clear(qs.rivalRequests[:])
 }
@@ -123,7 +128,7 @@ func (qs *questions) withdraw() {
 // updateQuestions raises, closes and answers questions after an event.
 func (r *Room) updateQuestions(e *trace.Event) {
 	if e.Kind == trace.Manual {
-		r.questions.withdraw()
+		r.withdrawQuestions()
 	}
 	if !e.Node.IsNode() {
 		return
@@ -378,7 +383,7 @@ func (r *Room) addQuestion(q question) {
 	questions := &r.questions
 	noneOpen := !slices.ContainsFunc(questions.list, func(old question) bool { return old.Open })
 	// A finished question stays on the screen until a new one of its kind replaces it.
-	questions.list = slices.DeleteFunc(questions.list, func(old question) bool {
+	r.retireQuestions(func(old question) bool {
 		finished := old.Right != frame.NotKnownYet || old.Kind == frame.QuestionFromLesson
 		forOtherNode := old.Kind == frame.QuestionWillAccept && old.Node != q.Node
 		return old.Kind == q.Kind && finished && !old.outlastsNext && (!forOtherNode || noneOpen)
@@ -415,6 +420,7 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 	}
 	i := slices.IndexFunc(r.questions.list, func(q question) bool { return q.Number == f.QuestionNumber && q.Open })
 	if i < 0 {
+		r.setExcused(m, m.skipsQuestions) // they are too late, but they are there
 		return errors.New("this question is closed: the run has moved on")
 	}
 	q := &r.questions.list[i]
@@ -468,7 +474,7 @@ func (r *Room) questionsFor(m *member) frame.Questions {
 	r.dirty = true // what members have seen must be stored
 	f := frame.Questions{Mode: r.questionMode, LessonStep: r.questions.lessonStep, LessonWait: r.lessonWait()}
 	if r.questions.deadline != 0 && f.LessonWait == frame.NoLessonWait {
-		f.MillisLeft = uint32(max(r.questions.deadline-r.now, 0) / Millisecond)
+		f.MillisLeft = uint32(max(r.countdownEnd(m)-r.now, 0) / Millisecond)
 	}
 	for _, q := range r.questions.list {
 		q.Given = slices.Clone(q.Given)
@@ -488,7 +494,11 @@ func (r *Room) nextQuestionsBroadcast() (RealTime, bool) {
 	if qs.changed {
 		return qs.lastSentAt + questionsInterval, true
 	}
-	return qs.lastSentAt + countdownInterval, qs.deadline != 0 && r.state != frame.Paused
+	next := qs.lastSentAt + countdownInterval
+	if qs.lastSentAt < qs.excusedDeadline { // the countdown of excused members ends then
+		next = min(next, qs.excusedDeadline)
+	}
+	return next, qs.deadline != 0 && r.state != frame.Paused
 }
 
 // broadcastQuestions sends everybody the questions if it is time for that.
@@ -498,15 +508,18 @@ func (r *Room) broadcastQuestions(now RealTime) {
 		return
 	}
 	questions.changed, questions.lastSentAt = false, now
+	r.markLatecomersAbsent()
 	shared := frame.Append(nil, 0, r.questionsFor(&member{})) // for members who have not answered
 	for _, c := range r.conns {
+		if c.member == nil {
+			continue
+		}
 		hasSecretAnswer := func(q question) bool { return q.Open && q.isAnsweredBy(c.member) }
-		switch {
-		case c.member == nil:
-		case slices.ContainsFunc(questions.list, hasSecretAnswer):
+		if slices.ContainsFunc(questions.list, hasSecretAnswer) || r.countdownEnd(c.member) != questions.deadline {
 			r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
-		default:
+		} else {
 			r.sendFrame(c, shared)
 		}
+		r.probeIfSilent(c)
 	}
 }

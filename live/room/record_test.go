@@ -17,7 +17,7 @@ import (
 
 // encodeEdited encodes a record that decodeRecord returned, with its actions as they are now.
 func encodeEdited(rec *roomRecord) []byte {
-	var stream actionStream
+	var stream gobStream
 	for i := range rec.actions {
 		stream.add(&rec.actions[i])
 	}

@@ -109,6 +109,7 @@ type tab struct {
 	head      frame.Head
 	refused   []string
 	asked     frame.Questions
+	closed    []frame.ClosedQuestions // since it connected
 	acted     []string
 	wanted    []frame.Wanted
 	asks      int      // for a sign of life
@@ -153,7 +154,7 @@ func (x *tab) connect() {
 	x.missed = nil
 	x.l.peers++
 	x.peer, x.open, x.code, x.why, x.send, x.drained, x.kept, x.again = x.l.peers, true, 0, "", nil, false, nil, false
-	x.nextPing, x.pinged, x.asked = 0, 0, frame.Questions{}
+	x.nextPing, x.pinged, x.asked, x.closed = 0, 0, frame.Questions{}, nil
 	x.l.room.Connect(x.l.now, x.peer, x.from)
 	h := frame.Hello{
 		Room: roomID, Token: x.token, Name: x.name, Instance: x.instance,
@@ -229,6 +230,12 @@ func (x *tab) receive(b []byte) {
 		delete(x.engines, f.Node)
 	case frame.Probe:
 		x.asks++
+		isCountdown := slices.ContainsFunc(x.asked.List, func(q frame.Question) bool { return q.Open })
+		if isCountdown && !x.noPings { // tests of second tabs reply by hand
+			x.say(frame.ProbeReply{})
+		}
+	case frame.ClosedQuestions:
+		x.closed = append(x.closed, f)
 	case frame.Joined:
 		x.joined, x.token = f, f.Token
 		x.nextPing = x.l.now + RealTime(f.PingMillis)*Millisecond

@@ -28,7 +28,7 @@ const reconnectGrace = 5 * Second
 // excusedWait is the time for the answers of excused members, if the World waits for them (see waitsForExcused).
 const excusedWait = 8 * Second
 
-// excusedWaitRate limits how often active guests have to wait for a question that is only for excused members.
+// excusedWaitRate limits how often active guests have to wait for excused members at a question about the run.
 var excusedWaitRate = limit.Rate{Burst: 3, Every: int64(Minute)}
 
 // waitDeadline returns until when the World waits if nothing arrives, or 0 if it does not wait.
@@ -55,11 +55,22 @@ func (r *Room) questionDeadline() (until RealTime) {
 		switch {
 		case r.isAwaited(m):
 			until = max(until, r.answerDeadline(m))
-		case m.conn != nil && !m.skipsQuestions && r.hasUnanswered(m):
+		case r.isSilent(m):
 			until = max(until, questions.excusedDeadline)
 		}
 	}
 	return until
+}
+
+// countdownEnd returns when the countdown on a member's screen ends. An excused member sees only the time that the World
+// grants them, which may be none: the question closes as soon as the others have answered.
+func (r *Room) countdownEnd(m *member) RealTime {
+	questions := &r.questions
+	hasOwnTime := questions.excusedDeadline > r.now
+	if m.isExcused && r.isSilent(m) && (hasOwnTime || !m.isOwner) { // an owner needs the class's time to lead it
+		return min(questions.deadline, questions.excusedDeadline)
+	}
+	return questions.deadline
 }
 
 // answerDeadline returns until when the World waits for the answer of a member.
@@ -132,11 +143,20 @@ func (r *Room) isAddressedTo(q *question, m *member) bool {
 	return q.Open && r.mayAnswer(q, m) && (q.Kind == frame.QuestionWillAccept || !m.isOwner)
 }
 
+// isSilent reports whether a member could answer some question now, but has not.
+func (r *Room) isSilent(m *member) bool {
+	return slices.ContainsFunc(r.questions.list, func(q question) bool { return r.isSilentAt(&q, m) })
+}
+
+func (r *Room) isSilentAt(q *question, m *member) bool {
+	seesIt := m.conn != nil && (q.Kind != frame.QuestionFromLesson || !m.lacksLesson)
+	return seesIt && !m.skipsQuestions && r.isAddressedTo(q, m) && !q.isAnsweredBy(m)
+}
+
 // silentMembers returns the numbers of the members who could answer a question now, but have not.
 func (r *Room) silentMembers(q *question) (numbers []uint32) {
 	for _, m := range r.members {
-		seesIt := m.conn != nil && (q.Kind != frame.QuestionFromLesson || !m.lacksLesson)
-		if seesIt && !m.skipsQuestions && r.isAddressedTo(q, m) && !q.isAnsweredBy(m) {
+		if r.isSilentAt(q, m) {
 			numbers = append(numbers, m.number)
 		}
 	}
@@ -184,7 +204,7 @@ func (r *Room) startAnswerTimer(now RealTime) {
 	}
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
-		q.Present = r.silentMembers(q)
+		q.Present, q.Heard = r.silentMembers(q), nil
 	}
 	r.questions.excusedDeadline = 0
 	if r.waitsForExcused(now, present, asked) {
@@ -199,7 +219,7 @@ func (r *Room) startAnswerTimer(now RealTime) {
 
 // waitsForExcused reports whether the World waits for the excused members among those who are asked. Without such waits,
 // a class that has missed one question could never answer again: each question would close at once, or as soon as the
-// only attentive student has answered.
+// only attentive student has answered. A lesson has few questions, so each of them gives excused members a way back in.
 func (r *Room) waitsForExcused(now RealTime, present, asked []*member) bool {
 	excused := 0
 	for _, m := range asked {
@@ -210,8 +230,10 @@ func (r *Room) waitsForExcused(now RealTime, present, asked []*member) bool {
 	switch {
 	case !slices.ContainsFunc(present, func(m *member) bool { return !m.isExcused && !m.isOwner }):
 		return true // no guest is held up
-	case excused < len(asked):
-		return 2*excused > len(asked)
+	case slices.ContainsFunc(r.questions.list, func(q question) bool { return q.Open && q.Kind == frame.QuestionFromLesson }):
+		return excused > 0
+	case excused < len(asked) && 2*excused > len(asked):
+		return true
 	}
 	return excused > 0 && r.excusedWaits.Take(int64(now), excusedWaitRate, 1) == 0
 }
@@ -253,17 +275,19 @@ func (r *Room) closeQuestions() {
 		r.setAnswerDeadline(0)
 		return
 	}
-	for _, m := range r.members {
+	for i := range questions.list {
+		if q := &questions.list[i]; q.Open {
+			q.Missed = r.missedBy(q)
+		}
+	}
+	for _, m := range r.members { // only now, because missedBy gives excused members a shorter countdown
 		if m.conn != nil && r.isAwaited(m) {
 			r.setExcused(m, true)
 		}
 	}
 	for i := range questions.list {
 		q := &questions.list[i]
-		if q.Open && r.now >= questions.deadline { // a question that closes early counts against nobody
-			q.Missed = slices.DeleteFunc(r.silentMembers(q), func(number uint32) bool { return !slices.Contains(q.Present, number) })
-		}
-		q.Open, q.Present, q.Asleep = false, nil, nil
+		q.Open, q.Present, q.Asleep, q.Heard = false, nil, nil, nil
 	}
 	questions.quietUntil = max(questions.quietUntil, r.now+quietTime) // people look at the answers
 	r.setAnswerDeadline(0)

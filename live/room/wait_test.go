@@ -386,7 +386,14 @@ func TestWhoMissesAQuestion(t *testing.T) {
 			before: func(_ *lab, _, fay, _ *tab) { fay.lose() },
 			then:   func(_ *lab, _, fay, _ *tab) { fay.connect() },
 		},
-		"the room no longer waits for her": {before: func(l *lab, ada, _, gil *tab) {
+		"she is late after a restart": {then: func(l *lab, ada, fay, _ *tab) {
+			l.until(2 * Second)
+			l.kill()
+			ada.connect()
+			l.until(4*Second + Second/2)
+			fay.connect()
+		}},
+		"she lets the shorter countdown run out too": {missed: true, before: func(l *lab, ada, _, gil *tab) {
 			gil.ask(frame.Choose{QuestionNumber: l.pose(ada, 1), Choice: 1})
 			l.until(Minute)
 		}},

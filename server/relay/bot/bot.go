@@ -68,6 +68,7 @@ type View struct {
 	Opened     frame.Opened
 	Head       frame.Head
 	Questions  frame.Questions
+	Results    frame.ClosedQuestions
 
 	Actions             []frame.Did // the actions that the room has added to the run
 	ClientResponseCount int         // answers that the simulated clients have received in the run
@@ -414,6 +415,8 @@ func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
 			v.Room = f
 		case frame.Questions:
 			v.Questions = f
+		case frame.ClosedQuestions:
+			v.Results = f
 		case frame.Opened:
 			v.Opened = f
 			v.Actions = nil

@@ -62,6 +62,8 @@ func Run(t *testing.T, r Relay) {
 		{"the door", testDoor},
 		{"manual delivery", testManualDelivery},
 		{"replacing the owner key", testReplacingOwnerKey},
+		{"results", testResults},
+		{"a missed question", testMissedQuestion},
 		{"pings", testPings},
 		{"many runs", testManyRuns},
 		{"owners and sleepers", testOwnersAndSleep},

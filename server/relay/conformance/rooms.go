@@ -368,6 +368,7 @@ func RunRestartTests(t *testing.T, r Relay) {
 	for i := range c.bots {
 		c.leaveRoom(i)
 	}
+	r.openLesson(t).restartWithResults()
 	r.openClassroom(t, 1, "nodes 9\nclients 3\npace 100/s\n").restartWhileFast()
 }
 

@@ -1,0 +1,81 @@
+package room
+
+import (
+	"slices"
+
+	"parley/live/frame"
+)
+
+// A question counts as missed only for a member who could have answered it. An open socket does not prove that: a phone
+// that has lost its network looks connected until Limits.SilenceTimeout. Pings are too rare to tell, and on Cloudflare
+// they do not reach the room. So during a countdown, the room probes the tabs of those who have not answered yet.
+
+// presenceTimeout is how long a tab may take to reply to such a probe.
+const presenceTimeout = 3 * Second
+
+// probeIfSilent asks a tab for a sign of life, if its member is about to miss a question.
+func (r *Room) probeIfSilent(c *conn) {
+	mayMiss := func(q question) bool {
+		return q.Open && slices.Contains(q.Present, c.member.number) && !q.isAnsweredBy(c.member)
+	}
+	if c.probedAt == 0 && r.questions.deadline != 0 && slices.ContainsFunc(r.questions.list, mayMiss) {
+		c.probedAt = r.now
+		r.sendFrame(c, frame.Append(nil, 0, frame.Probe{}))
+	}
+}
+
+// noteHeard is called for each frame of a member's tab. Any frame counts as the reply to a probe.
+func (r *Room) noteHeard(c *conn) {
+	if c.probedAt == 0 {
+		return
+	}
+	if c.isProbeOverdue(r.now) {
+		r.questions.markAbsent(c.member)
+	}
+	c.probedAt = 0
+
+	for i := range r.questions.list {
+		if q := &r.questions.list[i]; q.Open && !slices.Contains(q.Heard, c.member.number) {
+			q.Heard = append(q.Heard, c.member.number)
+		}
+	}
+}
+
+func (c *conn) isProbeOverdue(now RealTime) bool {
+	return c.probedAt != 0 && now > c.probedAt+presenceTimeout
+}
+
+// markAbsent records that a member has lost a part of the countdown.
+func (qs *questions) markAbsent(m *member) {
+	for i := range qs.list {
+		q := &qs.list[i]
+		q.Present = slices.DeleteFunc(q.Present, func(number uint32) bool { return number == m.number })
+	}
+}
+
+// markLatecomersAbsent handles the members who are not back soon after a restart of the relay, while the countdown runs.
+// No disconnection has marked them.
+func (r *Room) markLatecomersAbsent() {
+	if r.unattended || r.state == frame.Paused {
+		return
+	}
+	for _, m := range r.members {
+		if m.conn == nil && r.now > m.disconnectedAt+presenceTimeout {
+			r.questions.markAbsent(m)
+		}
+	}
+}
+
+// missedBy returns the numbers of the members who had their whole countdown for a question, and have not answered.
+// A question that closes early counts against nobody.
+func (r *Room) missedBy(q *question) []uint32 {
+	return slices.DeleteFunc(r.silentMembers(q), func(number uint32) bool {
+		m := r.memberByNumber(number)
+		deadline := r.questions.deadline
+		if m.isExcused && r.questions.excusedDeadline != 0 {
+			deadline = min(deadline, r.questions.excusedDeadline)
+		}
+		wasReachable := slices.Contains(q.Present, number) && slices.Contains(q.Heard, number) && !m.conn.isProbeOverdue(r.now)
+		return r.now < deadline || !wasReachable
+	})
+}
