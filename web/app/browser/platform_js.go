@@ -31,6 +31,13 @@ func (b *browser) connectOutside() {
 func (o *outside) Site() string   { return o.site }
 func (o *outside) Server() string { return o.server }
 
+func (*outside) LocalTime() string {
+	now := js.Global().Get("Date").New()
+	now.Call("setUTCMinutes", now.Call("getUTCMinutes").Int()-now.Call("getTimezoneOffset").Int()) // toISOString writes UTC
+	date, clock, _ := strings.Cut(now.Call("toISOString").String(), "T")
+	return date + " " + clock[:len("15:04")]
+}
+
 func (o *outside) ShowAddress(address string, replace bool) {
 	if isEmbedded() { // the author has chosen the address of the iframe, so only the link to Parley changes
 		o.browser.document.Call("getElementById", "open").Set("href", "./"+address)

@@ -2,6 +2,7 @@ package classroom
 
 import (
 	"parley/consensus"
+	"parley/web/app/live"
 	"parley/web/app/share"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
@@ -27,6 +28,8 @@ type Platform interface {
 	ReserveTab(title string) (navigate func(address string))
 	// ExplainInReservedTab shows a text below the progress bar of that tab, while it waits for its address.
 	ExplainInReservedTab(text string)
+	// LocalTime returns the visitor's date and time, as "2006-01-02 15:04".
+	LocalTime() string
 }
 
 // Classroom takes a workspace into and out of live rooms.
@@ -39,6 +42,7 @@ type Classroom struct {
 	Lessons []lesson.Listed
 
 	ws           *workspace.Workspace
+	archive      live.Archive
 	roomSizes    map[string]int   // by room: its number of nodes, known before it is entered
 	opensForNode consensus.NodeID // the node that this tab was just opened to run, or None
 	opensAsWall  bool             // this tab was opened as the wall of a room
@@ -50,7 +54,7 @@ type Classroom struct {
 
 // New returns the classroom of a workspace, which is not in a room yet.
 func New(w *workspace.Workspace) *Classroom {
-	c := &Classroom{ws: w}
+	c := &Classroom{ws: w, archive: live.Archive{Storage: w.Storage}}
 	c.Dialog = Dialog{ws: w, class: c}
 	w.Subscribe(func(e workspace.Event) {
 		if _, ok := e.(workspace.DialogsClosed); ok {

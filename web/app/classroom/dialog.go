@@ -50,7 +50,10 @@ type dialogState struct {
 	node          consensus.NodeID // the node whose menu has opened the dialog, or None
 
 	ShowsOwnerLink bool // the browser has refused to copy it
-	ShowsResults   bool // the members' answers to the room's questions
+
+	Classes          []*live.Class // those whose results this browser keeps, the latest first
+	ShownClass       *live.Class   // the one whose results fill the dialog, or nil
+	ShowsOnlyClasses bool          // the visitor has come for them, not to create a room
 }
 
 // show opens the dialog with a fresh state.
@@ -62,6 +65,7 @@ func (d *Dialog) show() {
 	if r := d.class.Room(); r != nil && r.HasStatus() {
 		d.Name.Text = r.NameOf(r.MyNumber)
 	}
+	d.listClasses()
 	d.askServer()
 }
 

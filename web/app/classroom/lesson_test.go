@@ -213,7 +213,7 @@ func TestALessonThatArrivesLateInARoom(t *testing.T) {
 	r.Owns()
 	r.Say(frame.Questions{Mode: frame.AsksAndWaits})
 	p.Acted(p.PressCardBack)
-	pagetest.Expect(t, "the teacher's second button shows the results", p.Classroom.Dialog.Open && p.Classroom.Dialog.ShowsResults, true)
+	pagetest.Expect(t, "the teacher's second button shows the results", p.Classroom.Dialog.Open && p.Classroom.Dialog.ShownClass != nil, true)
 	pagetest.Expect(t, "the lessons to choose from", fmt.Sprint(p.Classroom.Lessons), "[{leader-crash raft The leader crashes} {stop challenges Stop it}]")
 	out.Slow, r.Asked = false, nil
 	p.Acted(func() { p.Classroom.LoadNextRun(classroom.NextLessonPrefix + "nothing") })
@@ -259,7 +259,7 @@ func TestTheWordsOfTheQuestionsOfARoom(t *testing.T) {
 	}
 }
 
-func TestTheResultsHaveOnlyQuestionsThatWereAnswered(t *testing.T) {
+func TestTheResultsHaveOnlyQuestionsThatThePageCanWord(t *testing.T) {
 	r := pagetest.NewRelay()
 	r.Script, r.Now = pagetest.LedByN1, 100*ms
 	p, _ := pagetest.InRoom(t, r)
@@ -270,14 +270,14 @@ func TestTheResultsHaveOnlyQuestionsThatWereAnswered(t *testing.T) {
 			vote.Message = e.ID
 		}
 	}
-	r.Say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{
+	r.Say(frame.ClosedQuestions{Run: 1, Names: []frame.MemberName{{Member: 1, Name: "Anna"}, {Member: 2, Name: "Ben"}}, List: []frame.Question{
 		vote,
-		{Number: 2, Kind: frame.QuestionWhoLeads, Term: 1, Right: 1},
 		{Number: 3, Kind: frame.QuestionFromLesson, Index: 1, Given: vote.Given}, // the page does not have the lesson
 		{Number: 4, Kind: frame.QuestionWhoLeads, Term: 1, Right: 2, Given: []frame.MemberAnswer{{Member: 1, Choice: 1}}},
 	}})
-	pagetest.Expect(t, "the results", fmt.Sprint(p.Classroom.Room().Results),
+	pagetest.Expect(t, "the results", fmt.Sprint(p.Classroom.Class().Results),
 		"[{1 1 Does N2 agree to RequestVote from N1 (term 1)? Yes [{2 Ben No}]} {1 4 Who will win the election in term 1? N2 [{1 Anna N1}]}]")
+	pagetest.Expect(t, "the questions that are lacking", p.Classroom.Class().Lacking(), 1)
 }
 
 func TestALessonThatCannotBeLoadedIsAnErrorOnBothScreens(t *testing.T) {

@@ -610,7 +610,7 @@ func TestAWallKeepsAPlaceOfItsOwn(t *testing.T) {
 		p.Load()
 		pagetest.Expect(t, "its name and its token", r.Joined[0].Name+" "+r.Joined[0].Token, "Projector view "+token)
 		r.Say(frame.Questions{List: []frame.Question{{Kind: frame.QuestionWhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 1}}}}})
-		pagetest.Expect(t, "it shows the dialog, or collects results", p.Classroom.Dialog.Open || len(p.Classroom.Room().Results) > 0, false)
+		pagetest.Expect(t, "it shows the dialog, or collects results", p.Classroom.Dialog.Open || p.Classroom.HasResults(), false)
 		for _, sees := range []bool{false, true, false} { // the first press leaves the wall
 			p.PressCardBack()
 			pagetest.Expect(t, "it shows the whole cluster", p.Classroom.SeesCluster, sees)

@@ -6,7 +6,6 @@ import (
 
 	"parley/live/frame"
 	"parley/web/app/components/dialogs"
-	"parley/web/app/live"
 	"parley/web/app/page/pagetest"
 )
 
@@ -20,15 +19,28 @@ func TestTheDialogSaysWhenTheRoomEnds(t *testing.T) {
 	}
 }
 
-func TestUnsavedResultsAreReported(t *testing.T) {
-	p, _ := pagetest.InRoom(t, pagetest.NewRelay())
+func TestUnsavedResultsLastForThePage(t *testing.T) {
+	r := pagetest.NewRelay()
+	p, out := pagetest.InRoom(t, r)
+	r.Owns()
 	p.Stored[pagetest.Refuses] = "yes"
-	p.Classroom.Room().RecordResult(live.Result{Run: 1, Number: 1, Question: "Who leads?"})
+	r.Close(0, whoLeads(1))
 	pagetest.Contains(t, "the warning", strings.Join(p.Player.Unsaved.Warnings, "\n"), "couldn’t store the class’s answers")
 
-	p.Classroom.Dialog.Toggle()
+	p.Acted(func() { p.RestoreHistoryEntry("", nil) })
+	p.Acted(p.Classroom.ShowEarlierClasses)
+	pagetest.Contains(t, "the list after Back", dialogs.NewRooms(p.Page).Classes[0].Warning, "couldn’t store these results")
+	p.Press("class-csv")
+	pagetest.Contains(t, "the file", out.Saved, "Ben,1,1,N1")
+
+	p.Acted(func() { p.RestoreHistoryEntry("r/abc", nil) })
 	p.Classroom.ShowResults()
-	pagetest.Contains(t, "the dialog", dialogs.NewRooms(p.Page).Description, "couldn’t store the results")
+	pagetest.Contains(t, "the dialog after Return", dialogs.NewRooms(p.Page).Warning, "couldn’t store these results")
+
+	delete(p.Stored, pagetest.Refuses)
+	r.Close(0, whoLeads(2))
+	pagetest.Expect(t, "the warning once there is space", dialogs.NewRooms(p.Page).Warning, "")
+	pagetest.Contains(t, "the storage", p.Stored["results.abc"], "term 1?")
 }
 
 func TestAnUnsavedOwnerKeyLastsForThePage(t *testing.T) {

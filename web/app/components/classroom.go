@@ -185,8 +185,10 @@ func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 	}
 }
 
-// addDistribution shows how many members gave each answer, and how many were right.
+// addDistribution shows how many members gave each answer, and how many were right. As in the results, those who
+// missed the question count as wrong.
 func (c *Card) addDistribution(q *frame.Question) {
+	askedCount := len(q.Given) + len(q.Missed)
 	rightCount := -1 // stays negative if the right answer is not known
 	for i := range c.Answers {
 		a := &c.Answers[i]
@@ -195,7 +197,7 @@ func (c *Card) addDistribution(q *frame.Question) {
 				a.Count++
 			}
 		}
-		a.Total = len(q.Given)
+		a.Total = askedCount
 		if a.State == "right" {
 			rightCount = a.Count
 		}
@@ -205,8 +207,8 @@ func (c *Card) addDistribution(q *frame.Question) {
 	}
 	// Hide the wrong answers that nobody has chosen.
 	c.Answers = slices.DeleteFunc(c.Answers, func(a Answer) bool { return a.Count == 0 && a.State == "" })
-	if len(q.Given) > 0 {
-		c.ResultText = parseSpans(texts.Count("play.right", rightCount, "all", strconv.Itoa(len(q.Given))))
+	if askedCount > 0 {
+		c.ResultText = parseSpans(texts.Count("play.right", rightCount, "all", strconv.Itoa(askedCount)))
 	}
 }
 
@@ -242,9 +244,9 @@ func (c *Card) addTeacherButtons(p *page.Page, r *live.Room) {
 	}
 	if _, label := p.Classroom.NextInCourse(); label != "" {
 		c.enableNext(label)
-		c.CanGoBack = len(r.Results) > 0
+		c.CanGoBack = p.Classroom.HasResults()
 		c.BackLabel = texts.Get("room.results")
-	} else if len(r.Results) > 0 && !p.Classroom.IsLessonRunning() {
+	} else if p.Classroom.HasResults() && !p.Classroom.IsLessonRunning() {
 		c.enableNext(texts.Get("room.results"))
 	}
 }

@@ -11,5 +11,7 @@
 //	handover.go  continuing a run from the playground, with a node in a new tab
 //	question.go  the questions that the room asks
 //	results.go   the answers that the class has given
+//	closed.go    the closed questions that the relay sends
+//	archive.go   the results that the browser keeps, by room
 //	sentences.go the state of the room in sentences
 package live

@@ -25,13 +25,3 @@ func TestTheKeysOfTwentyRoomsAreKept(t *testing.T) {
 		}
 	}
 }
-
-func TestFiveHundredResultsAreKept(t *testing.T) {
-	r := &Room{storage: storage{}}
-	for n := range uint32(501) {
-		r.RecordResult(Result{Number: n})
-	}
-	if len(r.Results) != 500 || r.Results[0].Number != 1 {
-		t.Errorf("%d results are kept, from number %d on", len(r.Results), r.Results[0].Number)
-	}
-}

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,8 +10,8 @@ import (
 	"parley/web/texts"
 )
 
-// Results are the answers that a class has given in all runs of a room, in words. The relay forgets a question when the
-// next one comes, so the browser of an owner keeps them.
+// Results are the answers that a class has given in all runs of a room, in words. The relay keeps only those of
+// its current run, so the browser of an owner keeps them in an [Archive].
 type Results []Result
 
 // Result is a closed question with its answers.
@@ -37,17 +38,6 @@ type Student struct {
 	Score
 }
 
-const (
-	// resultsStorageKey stores the results of the last room that had any: its ID, and a line for each question.
-	resultsStorageKey = "results"
-	// resultsMax is how many questions are kept. The oldest are dropped.
-	resultsMax = 500
-
-	// A stored line has the fields of the question, followed by those of each answer.
-	fieldsPerQuestion = 4
-	fieldsPerAnswer   = 3
-)
-
 // Heading returns the text of question i with its number, because a room can ask the same question again.
 func (all Results) Heading(i int) string { return strconv.Itoa(i+1) + ". " + all[i].Question }
 
@@ -59,58 +49,23 @@ func (all Results) Find(run, number uint32) *Result {
 	return nil
 }
 
-// RecordResult adds the result of a question, or only its right answer if the question is recorded already.
-func (r *Room) RecordResult(result Result) {
-	switch old := r.Results.Find(result.Run, result.Number); {
-	case old == nil:
-		r.Results = append(r.Results[max(0, len(r.Results)+1-resultsMax):], result)
-	case old.RightAnswer == result.RightAnswer:
-		return
-	default:
-		old.RightAnswer = result.RightAnswer
+// put adds a result, or replaces an earlier copy, and reports whether that changed anything. A copy with the right answer
+// is never replaced by one without, which comes from a tab that has not seen as much of the run.
+func (all *Results) put(result Result) bool {
+	old := all.Find(result.Run, result.Number)
+	if old == nil {
+		*all = append(*all, result)
+		slices.SortFunc(*all, func(a, b Result) int { return cmp.Or(cmp.Compare(a.Run, b.Run), cmp.Compare(a.Number, b.Number)) })
+		return true
 	}
 
-	r.AreResultsUnsaved = !r.storage.Store(resultsStorageKey, r.ID+"\n"+r.Results.encode())
-	if r.AreResultsUnsaved {
-		r.player.Unsaved.Report(texts.Get("unsaved.results"))
+	isBehind := old.RightAnswer != "" && result.RightAnswer == ""
+	isSame := old.Question == result.Question && old.RightAnswer == result.RightAnswer && slices.Equal(old.Answers, result.Answers)
+	if isBehind || isSame {
+		return false
 	}
-}
-
-// encode writes a line for each question, with tabs between its fields. Names and texts have no control characters.
-func (all Results) encode() string {
-	var b strings.Builder
-	for _, result := range all {
-		fields := []string{strconv.Itoa(int(result.Run)), strconv.Itoa(int(result.Number)), result.Question, result.RightAnswer}
-		for _, a := range result.Answers {
-			fields = append(fields, strconv.Itoa(int(a.Member)), a.Name, a.Text)
-		}
-		b.WriteString(strings.Join(fields, "\t") + "\n")
-	}
-	return b.String()
-}
-
-// decodeResults reads what RecordResult has stored, if it belongs to the room with this ID.
-func decodeResults(stored, roomID string) (all Results) {
-	lines, ok := strings.CutPrefix(stored, roomID+"\n")
-	if !ok {
-		return nil
-	}
-	parseNumber := func(s string) uint32 {
-		n, _ := strconv.Atoi(s)
-		return uint32(n)
-	}
-	for line := range strings.SplitSeq(lines, "\n") {
-		fields := strings.Split(line, "\t")
-		if len(fields) < fieldsPerQuestion {
-			continue
-		}
-		result := Result{Run: parseNumber(fields[0]), Number: parseNumber(fields[1]), Question: fields[2], RightAnswer: fields[3]}
-		for rest := fields[fieldsPerQuestion:]; len(rest) >= fieldsPerAnswer; rest = rest[fieldsPerAnswer:] {
-			result.Answers = append(result.Answers, Answer{Member: parseNumber(rest[0]), Name: rest[1], Text: rest[2]})
-		}
-		all = append(all, result)
-	}
-	return all
+	*old = result
+	return true
 }
 
 // add counts an answer, if the right one is known.
@@ -132,17 +87,17 @@ func (r *Result) Score() (s Score) {
 	return s
 }
 
-// answerOf returns the text of a member's answer, or "" if they gave none.
-func (r *Result) answerOf(member uint32) string {
+// cellOf returns the text of a member's answer, a mark if they missed the question, or "" if they were not asked.
+func (r *Result) cellOf(member uint32) string {
 	for _, a := range r.Answers {
 		if a.Member == member {
-			return a.Text
+			return cmp.Or(a.Text, texts.Get("results.missed"))
 		}
 	}
 	return ""
 }
 
-// Students returns everybody who was asked, sorted by their latest names.
+// Students returns everybody who was asked, sorted by their latest names. No two have the same name.
 func (all Results) Students() (students []Student) {
 	for _, result := range all {
 		for _, a := range result.Answers {
@@ -155,8 +110,24 @@ func (all Results) Students() (students []Student) {
 			students[i].add(a.Text, result.RightAnswer)
 		}
 	}
-	slices.SortFunc(students, func(a, b Student) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+
+	numberNamesakes(students)
+	slices.SortStableFunc(students, func(a, b Student) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
 	return students
+}
+
+// numberNamesakes gives a number to each student who has the name of one who joined earlier. A room keeps the names of its
+// members apart, but results also have those who have left it.
+func numberNamesakes(students []Student) {
+	slices.SortFunc(students, func(a, b Student) int { return cmp.Compare(a.Member, b.Member) })
+	for i := range students {
+		name, rivals := students[i].Name, students[:i]
+		hasSameName := func(other Student) bool { return other.Member != students[i].Member && other.Name == students[i].Name }
+		for n := 2; slices.ContainsFunc(rivals, hasSameName); n++ {
+			students[i].Name = name + " (" + strconv.Itoa(n) + ")"
+			rivals = students // a later student may have chosen that very name
+		}
+	}
 }
 
 // CSV returns a table with a row for each student and a column for each question. Its second row has the right answers.
@@ -171,7 +142,7 @@ func (all Results) CSV() string {
 	for _, p := range all.Students() {
 		row := []string{p.Name, strconv.Itoa(p.Correct), strconv.Itoa(p.Total)}
 		for _, result := range all {
-			row = append(row, result.answerOf(p.Member))
+			row = append(row, result.cellOf(p.Member))
 		}
 		table = append(table, row)
 	}

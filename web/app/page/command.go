@@ -16,6 +16,7 @@ const CommandPrefix = "do="
 func commands() map[string]func(*Page) {
 	return map[string]func(*Page){
 		"add-node":            (*Page).askForNewNode,
+		"classes":             func(p *Page) { p.Classroom.ShowEarlierClasses() },
 		"compare":             func(p *Page) { p.ToggleCompare() },
 		"crash-leader":        func(p *Page) { p.Actions.CrashLeader() },
 		"edit-logs":           func(p *Page) { p.LogEditor.Toggle() },

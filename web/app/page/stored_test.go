@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus/lab/practice/homework"
 	"parley/consensus/lab/practice/problem"
+	"parley/live/frame"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/tools"
 )
@@ -28,8 +29,13 @@ func readStored(t *testing.T, name string) string {
 
 func storedBrowser(t *testing.T) pagetest.Storage {
 	t.Helper()
+	return parseStorage(t, readStored(t, "localStorage.json"))
+}
+
+func parseStorage(t *testing.T, text string) pagetest.Storage {
+	t.Helper()
 	var dump map[string]string
-	if err := json.Unmarshal([]byte(readStored(t, "localStorage.json")), &dump); err != nil {
+	if err := json.Unmarshal([]byte(text), &dump); err != nil {
 		t.Fatal(err)
 	}
 	kept := pagetest.Storage{}
@@ -116,17 +122,54 @@ func TestStoredOwnerKeysAndTokensAreUsed(t *testing.T) {
 	}
 }
 
-func TestStoredClassResultsCanBeSaved(t *testing.T) {
+const storedResults = "Name,Correct,Asked,1. Who will win the election in term 1?," +
+	"2. Again · Who will win the election in term 2?,3. Again · Who will win the election in term 3?\r\n" +
+	"Correct answer,,,N1,Nobody,\r\nStudent 1,2,2,N1,Nobody,\r\n学生 2,0,2,N2,(missed),N3\r\n"
+
+func TestStoredClassResultsAreTheFirstEntry(t *testing.T) {
+	p, out := pagetest.Load(t, storedBrowser(t)), &pagetest.Platform{}
+	p.SetPlatform(out)
+	p.Press("room")
+	pagetest.Expect(t, "the date", p.Screen().Room.Classes[0].Date, "Date unknown")
+	p.Press("class-csv")
+	pagetest.Expect(t, "the file", out.Saved, storedResults)
+
+	p.Press("delete-class")
+	p.Press("delete-class")
+	pagetest.Expect(t, "the classes after deleting it", len(p.Screen().Room.Classes), 0)
+}
+
+func TestStoredClassResultsGrowInTheirRoom(t *testing.T) {
 	r := pagetest.NewRelay()
-	r.Me = 1
+	r.Me, r.Room.RunNumber = 1, 3
 	p, out := pagetest.Visit(t, r, storedBrowser(t))
 	p.Acted(func() { p.Classroom.Dialog.JoinRoom(false) })
-	p.Acted(p.Classroom.SaveResults)
+	p.Classroom.SaveResults(p.Classroom.Class())
+	pagetest.Expect(t, "the file", out.Saved, storedResults)
 
-	pagetest.Expect(t, "the file", out.Saved, "\ufeff"+strings.ReplaceAll(
-		`"Name","Correct","Asked","1. Who will win the election in term 1?","2. Again · Who will win the election in term 2?","3. Again · Who will win the election in term 3?"
-"Correct answer","","","N1","Nobody",""
-"Student 1","2","2","N1","Nobody",""
-"学生 2","0","2","N2","","N3"
-`, "\n", "\r\n"))
+	r.Close(0, frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1, Missed: []uint32{2}})
+	p = pagetest.Load(t, p.Stored)
+	p.Press("room")
+	pagetest.Expect(t, "the classes", len(p.Screen().Room.Classes), 1)
+	pagetest.Contains(t, "the class", p.Screen().Room.Classes[0].Summary, "4 questions")
+}
+
+// classes.json has two classes, as the first page that kept results by room stored them. Never change it.
+func TestStoredClassesOpen(t *testing.T) {
+	dump, err := os.ReadFile("testdata/stored/COMMIT/classes.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, out := pagetest.Load(t, parseStorage(t, string(dump))), &pagetest.Platform{}
+	p.SetPlatform(out)
+	p.Acted(func() { p.RunCommand("classes") })
+	classes := p.Screen().Room.Classes
+	pagetest.Expect(t, "the dates", fmt.Sprint(len(classes), " ", classes[0].Date, ", ", classes[1].Date), "2 2027-01-12 09:00, 2027-01-05 10:15")
+
+	p.Acted(classes[1].Buttons[0].Do)
+	pagetest.Contains(t, "the warning", p.Screen().Room.Warning, "2 questions are missing")
+	p.Press("save-results")
+	pagetest.Expect(t, "the name of the file", out.SavedName, "parley-results-2027-01-05-1015.csv")
+	pagetest.Expect(t, "the file", out.Saved, "Name,Correct,Asked,1. Who will win the election in term 3?\r\n"+
+		"Correct answer,,,N1\r\nStudent 1,1,1,N1\r\n学生 2,0,1,(missed)\r\n")
 }

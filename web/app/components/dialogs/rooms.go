@@ -22,7 +22,8 @@ import (
 // Rooms is the dialog of live rooms. A room has one seat for each node: the tab of the member in a seat runs that node.
 type Rooms struct {
 	*page.Page
-	Kind, Title, Description   string // Kind: "tabs", "create", "join", "wait", "knock", "lobby", "room", "results" or "closed"
+	Kind, Title, Description   string // Kind: "tabs", "create", "join", "wait", "knock", "lobby", "room", "results", "classes" or "closed"
+	Warning                    string // what is wrong with the results
 	AsksName                   bool   // the dialog has a field for the visitor's name
 	AsksKey                    bool   // and one for the key that the server wants for a new room
 	WhyCannotInvite            string // why other devices cannot be invited
@@ -35,6 +36,7 @@ type Rooms struct {
 	QuestionModes              []widget.Choice
 	NextRunDefaults            []widget.Choice      // the first choices for the next run: none, or the current run again
 	NextRunGroups              []widget.ChoiceGroup // what else can run next
+	Classes                    []ClassRow
 	EarlierRuns                []widget.Button
 	Link, CopyLabel, QRAddress string
 	JoinCode, JoinAddress      string          // the code that people type to join, and the address at which they type it
@@ -70,8 +72,10 @@ func NewRooms(p *page.Page) Rooms {
 	if c.Kind == "room" && r.IsPersonal() && !dialog.IsInviting && len(r.Status.Knocks) == 0 {
 		c.Kind = "tabs"
 	}
-	if r != nil && dialog.ShowsResults {
+	if dialog.ShownClass != nil {
 		c.Kind = "results"
+	} else if dialog.ShowsOnlyClasses {
+		c.Kind = "classes"
 	}
 
 	c.Title = texts.Get("room.title." + c.Kind)
@@ -88,19 +92,20 @@ func NewRooms(p *page.Page) Rooms {
 			roomButton("join", "main", func() { p.Classroom.Dialog.JoinRoom(true) }),
 			roomButton("watch", "", func() { p.Classroom.Dialog.JoinRoom(false) }))
 	case "results":
-		c.Description = texts.Get("results.says")
-		if r.AreResultsUnsaved {
-			c.Description = texts.Get("results.says-unsaved")
+		c.fillResults(p, dialog.ShownClass)
+	case "classes":
+		c.Description = texts.Get("results.none")
+		if len(dialog.Classes) > 0 {
+			c.Description = texts.Get("results.kept")
 		}
-		c.Buttons = append(c.Buttons,
-			roomButton("save-results", "main", p.Classroom.SaveResults),
-			roomButton("back", "", func() { dialog.ShowsResults = false }))
+		c.addClasses(p)
 	case "wait", "knock":
 		c.Description = r.StatusText()
 	case "closed":
 		c.Description = r.StatusText()
 		c.addClosedButtons(p, r)
-		c.addResultsButton(p, r)
+		c.addResultsButton(p)
+		c.addClasses(p)
 	default:
 		c.fillForMember(p, r)
 	}
@@ -146,6 +151,7 @@ func (c *Rooms) fillCreate(p *page.Page) {
 
 	create.Disabled = dialog.IsCreating || p.Player.Phase() != player.Running
 	c.Buttons = append(c.Buttons, create)
+	c.addClasses(p)
 }
 
 // seatChoices returns the seats that a visitor can ask for when joining, with "any" first. It lists all of them, because
@@ -249,7 +255,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	if r.WhyCannotPlay() == "" {
 		c.Buttons = append(c.Buttons, PlayButtons(r)...)
 	}
-	c.addResultsButton(p, r)
+	c.addResultsButton(p)
 	c.Buttons = append(c.Buttons, NodeTabButtons(p, r)...)
 	c.Buttons = append(c.Buttons, roomButton("wall", "", p.Classroom.ShowWall))
 
@@ -288,8 +294,8 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 }
 
 // addResultsButton adds the button that shows the results, once there are any.
-func (c *Rooms) addResultsButton(p *page.Page, r *live.Room) {
-	if len(r.Results) > 0 {
+func (c *Rooms) addResultsButton(p *page.Page) {
+	if p.Classroom.HasResults() {
 		c.Buttons = append(c.Buttons, roomButton("results", "", p.Classroom.ShowResults))
 	}
 }

@@ -94,7 +94,9 @@ func (b *Browser) Wait(real consensus.Duration) {
 	for ; real > 0; real -= tick {
 		b.now += room.RealTime(tick)
 		for _, s := range b.sockets {
-			s.room.Pinged(b.now, s.peer, b.now)
+			if !s.p.isOffline {
+				s.room.Pinged(b.now, s.peer, b.now)
+			}
 		}
 		b.Pump()
 		for _, p := range b.Tabs {
@@ -135,6 +137,9 @@ func (b *Browser) turn() (busy bool) {
 
 	for _, out := range outs {
 		s := b.sockets[out.Peer-1]
+		if s.p.isOffline {
+			continue
+		}
 		if out.Frame != nil {
 			s.worker.Tab().ReceivedBinary(s.number, out.Frame)
 		}
@@ -209,11 +214,16 @@ func (s *socket) Connect(number uint32, _ string) {
 	b.queue = append(b.queue, func() { s.worker.Tab().SocketOpened(number) })
 }
 
-func (s *socket) Send(message []byte) { s.room.Receive(s.p.browser.now, s.peer, message) }
-func (s *socket) Close(int)           { s.room.Disconnect(s.p.browser.now, s.peer, room.Closed) }
-func (s *socket) Report(why string)   { s.p.T.Error(why) }
-func (s *socket) Ping()               {}
-func (s *socket) SetAlarm(int)        {}
+func (s *socket) Send(message []byte) {
+	if !s.p.isOffline {
+		s.room.Receive(s.p.browser.now, s.peer, message)
+	}
+}
+
+func (s *socket) Close(int)         { s.room.Disconnect(s.p.browser.now, s.peer, room.Closed) }
+func (s *socket) Report(why string) { s.p.T.Error(why) }
+func (s *socket) Ping()             {}
+func (s *socket) SetAlarm(int)      {}
 
 func (s *socket) RandomBits() uint64 {
 	s.p.browser.counter++

@@ -24,6 +24,15 @@ func LessonRelay(t testing.TB, now consensus.Time) *Relay {
 	return r
 }
 
+// Close sends closed questions of the current run, as an owner gets them. The room has dropped some others.
+func (r *Relay) Close(dropped uint32, questions ...frame.Question) {
+	closed := frame.ClosedQuestions{Run: r.Room.RunNumber, List: questions, Dropped: dropped}
+	for _, m := range r.Room.Members {
+		closed.Names = append(closed.Names, frame.MemberName{Member: m.Number, Name: m.Name})
+	}
+	r.Say(closed)
+}
+
 // LessonRequests returns what the page has told the relay about the lesson, and forgets it.
 func (r *Relay) LessonRequests() (all string) {
 	for _, c := range r.Asked {

@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"sync"
@@ -17,6 +18,7 @@ type Platform struct {
 	EngineFiles
 	Address, Saved string
 	SavedName      string
+	Time           string // see LocalTime
 	Copied         []string
 	Short          func(url, why string)
 	Script         string                      // of the room that was asked for
@@ -35,6 +37,9 @@ type Platform struct {
 	Fetches        []func()
 	Offline        bool // neither a lesson nor Sites can be fetched
 }
+
+// LocalTime returns Time, or else a fixed time.
+func (o *Platform) LocalTime() string { return cmp.Or(o.Time, "2027-01-05 10:15") }
 
 func (o *Platform) ChooseFile() {}
 func (o *Platform) CreateRoom(script, _ string, done func(classroom.CreatedRoom)) {

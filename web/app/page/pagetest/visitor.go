@@ -34,6 +34,8 @@ type Visitor struct {
 	Relay   *Relay
 	browser *Browser // nil unless the page is one of its tabs
 	history *History // of that tab
+
+	isOffline bool // that tab has silently lost its network
 }
 
 // engine plays the part of a browser's worker.
