@@ -156,7 +156,7 @@ func TestStoredClassResultsGrowInTheirRoom(t *testing.T) {
 
 // classes.json has two classes, as the first page that kept results by room stored them. Never change it.
 func TestStoredClassesOpen(t *testing.T) {
-	dump, err := os.ReadFile("testdata/stored/COMMIT/classes.json")
+	dump, err := os.ReadFile("testdata/stored/1d51570d6/classes.json")
 	if err != nil {
 		t.Fatal(err)
 	}
