@@ -29,9 +29,38 @@ import (
 //   - data-seen.json and worker-seen.json are what the program had received from each server.
 const storedFolder = "testdata/stored/8d7ab05ca"
 
+// resultsFolder has a room of commit 100fba355, the first whose record has results. Two namesakes were asked three
+// questions. The second one missed a question, and was removed at the end. Never change these files.
+const resultsFolder = "testdata/stored/100fba355"
+
 func TestStoredDataFolderOpens(t *testing.T) {
+	checkStored(t, serveStored(t, storedFolder), "data-seen.json")
+}
+
+func TestStoredResultsOpen(t *testing.T) {
+	content, err := os.ReadFile(resultsFolder + "/data-seen.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var seen seenRoom
+	if err := json.Unmarshal(content, &seen); err != nil {
+		t.Fatal(err)
+	}
+
+	v := enterStoredRoom(t, serveStored(t, resultsFolder), seen.ID, seen.OwnerKey, func(v *bot.View) bool { return v.Results.Run != 0 })
+	var steps []string
+	for _, q := range v.Results.List {
+		steps = append(steps, fmt.Sprint(q.Index, q.Given, q.Missed))
+	}
+	expectStored(t, "the results", strings.Join(steps, "; "), "1 [{3 4} {2 1}] []; 2 [{2 2}] [3]; 3 [{3 4} {2 3}] []")
+	expectStored(t, "the names", fmt.Sprint(v.Results.Names), "[{3 Student (3)} {2 Student}]")
+}
+
+// serveStored starts the program on a copy of a fixture's data folder, and returns its URL.
+func serveStored(t *testing.T, folder string) string {
+	t.Helper()
 	p := &running{file: program(t), dir: t.TempDir(), address: "127.0.0.1:0"}
-	if err := os.CopyFS(p.dir, os.DirFS(storedFolder+"/data")); err != nil {
+	if err := os.CopyFS(p.dir, os.DirFS(folder+"/data")); err != nil {
 		t.Fatal(err)
 	}
 	p.start(t)
@@ -42,8 +71,7 @@ func TestStoredDataFolderOpens(t *testing.T) {
 			t.Logf("the server says:\n%s", &p.stderr)
 		}
 	})
-
-	checkStored(t, "http://"+p.address, "data-seen.json")
+	return "http://" + p.address
 }
 
 func TestExtendedStoredWorkerValuesOpen(t *testing.T) {
