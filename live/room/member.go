@@ -28,6 +28,7 @@ type member struct {
 	isExcused      bool // they missed their last question, so the World does not wait for them until they answer again
 	skipsQuestions bool // they have sent frame.SkipQuestions, and have not answered since
 	lacksLesson    bool // not stored, because their page reports it again
+	hadResults     bool // they occur in results that the room has dropped, such as those of an earlier run
 
 	nextRoutineQuestion RealTime // see routineInterval
 
@@ -145,7 +146,7 @@ func (r *Room) forgetMember(m *member) {
 			r.questions.changed = true
 		}
 	}
-	if r.membersInResults()[m.number] {
+	if m.hadResults || r.membersInResults()[m.number] {
 		r.formerMembers = append(r.formerMembers, frame.MemberName{Member: m.number, Name: m.name})
 	}
 }

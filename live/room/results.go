@@ -16,6 +16,8 @@ const (
 	resultsBytesMax = 192 << 10
 	// interruptedRunsMax is how many runs that could not be replayed keep their results.
 	interruptedRunsMax = 2
+	// formerMembersKept is how many names stay taken after the room has dropped the results in which they occur.
+	formerMembersKept = 100
 	// formerMemberBytes is the most memory that an entry of Room.formerMembers takes.
 	formerMemberBytes = 32 + frame.NameMax
 )
@@ -100,10 +102,26 @@ func (r *Room) retireQuestions(matches func(question) bool) {
 	r.questions.list = remaining
 
 	for len(r.results.list) > 0 && r.results.bytes+formerMemberBytes*len(r.formerMembers) > resultsBytesMax {
+		r.noteMembersInResults()
 		r.results = r.results.withoutOldest()
-		inResults := r.membersInResults()
-		r.formerMembers = slices.DeleteFunc(r.formerMembers, func(m frame.MemberName) bool { return !inResults[m.Member] })
+		r.trimFormerMembers()
 	}
+}
+
+// noteMembersInResults is called before the room drops results, which the page of an owner may still have.
+func (r *Room) noteMembersInResults() {
+	inResults := r.membersInResults()
+	for _, m := range r.members {
+		m.hadResults = m.hadResults || inResults[m.number]
+	}
+}
+
+// trimFormerMembers keeps the latest former members, and all who occur in the results that the room still has.
+func (r *Room) trimFormerMembers() {
+	inResults := r.membersInResults()
+	olderCount := max(len(r.formerMembers)-formerMembersKept, 0)
+	older := slices.DeleteFunc(slices.Clone(r.formerMembers[:olderCount]), func(m frame.MemberName) bool { return !inResults[m.Member] })
+	r.formerMembers = slices.Concat(older, r.formerMembers[olderCount:])
 }
 
 // membersInResults returns the numbers of all who have answered or missed a question that the room still has.

@@ -273,8 +273,14 @@ func TestNamesakesCanBeToldApart(t *testing.T) {
 	l, ada, fay, gil := lessonRoom(t)
 	fay.choose(l.pose(ada, 1), 1)
 	gil.choose(1, 1)
+	ada.ask(frame.Load{Script: "nodes 3\n"}) // the owner's page keeps the results of earlier runs
+	l.pump()
+	l.kill()
+	ada.connect()
+	gil.connect()
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: fay.joined.Member})
 	ada.conduct(frame.SetLocked, 0, 0)
+	ada.ask(frame.Load{Script: "nodes 3\n"})
 	l.pump()
 
 	for _, name := range []string{"fay", "Hal", "Hal (7)", "Hal", "", ""} {
