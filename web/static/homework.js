@@ -1,7 +1,7 @@
 // /homework. A worker creates and grades the sets (wasm/tools/lab.go), and this script shows its answers.
 import "./learn.js";
-import {save} from "./experiments/files.js";
 import {copy} from "./shared/copy.js";
+import {saveFile} from "./shared/save.js";
 import {inSite} from "./shared/site.js";
 import {store, stored} from "./shared/storage.js";
 import {ask, Refusal} from "./shared/workers.js";
@@ -112,7 +112,7 @@ async function grade(text, set) {
     }
     byID("report-title").textContent = report.title;
     byID("summary").textContent = report.summary;
-    byID("save").onclick = () => save(`${report.title}.csv`, new Blob([report.csv], {type: "text/csv"}));
+    byID("save").onclick = () => saveFile(`${report.title}.csv`, "text/csv", report.csv);
     const sets = byID("sets");
     sets.replaceChildren(...report.sets.map((label, i) => new Option(label, i, false, i === set)));
     sets.hidden = sets.length < 2;

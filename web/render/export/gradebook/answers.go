@@ -39,7 +39,7 @@ func (b *Book) Results() (results []Result) {
 
 		// The right answer comes first, even if nobody gave it.
 		groupOf(b.solutions[i].Right)
-		for _, e := range b.graded {
+		for _, e := range b.counted {
 			g := groupOf(e.Answers[i])
 			g.Students = append(g.Students, e.Name)
 		}

@@ -43,8 +43,8 @@ func grade(t *testing.T, links ...string) *Book {
 
 func TestResultsNameOnlyIdentifiedMistakes(t *testing.T) {
 	for logs, want := range map[string]string{
-		"111 13 1": "N1, N2 [] ;N1 [Bob Eve] Only the longest log can win;nothing selected [Ada] ;",
-		"113 11 1": "N1, N2 [] ;N1 [Bob Eve] ;nothing selected [Ada] ;", // the longest log is also the most up-to-date
+		"111 13 1": "N1, N2 [] ;N1 [Eve Bob] Only the longest log can win;nothing selected [Ada] ;",
+		"113 11 1": "N1, N2 [] ;N1 [Eve Bob] ;nothing selected [Ada] ;", // the longest log is also the most up-to-date
 	} {
 		p := election(logs)
 		b := grade(t, resultLink(p, "Ada", 0), resultLink(p, "Eve", 1), resultLink(p, "Bob", 1))
@@ -77,13 +77,13 @@ func TestOptionsReadDifferently(t *testing.T) {
 	}
 }
 
-func TestPastingAgainChangesNoGrade(t *testing.T) {
+func TestPastingAgainChangesNoStatistics(t *testing.T) {
 	p := election("111 13 1")
 	stray := resultLink(election("1 1 1"), "Ada", 3)
 	links := []string{stray, resultLink(p, "Ada", 3), resultLink(p, "Ada", 1), resultLink(p, "Bob", 1)}
-	grades := func(b *Book) []any { return []any{b.Sets, b.Students(), b.Mistakes(), b.Results()} }
+	grades := func(b *Book) []any { return []any{b.Sets, b.Mistakes(), b.Results()} }
 	once := grade(t, links...)
-	if len(once.graded) != 3 {
+	if len(once.counted) != 3 {
 		t.Fatalf("graded %v, want both Adas and Bob", once.Students())
 	}
 	for name, again := range map[string][]string{

@@ -1,10 +1,8 @@
 package gradebook
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"parley/consensus/lab/practice"
 	"parley/consensus/lab/practice/homework"
@@ -17,6 +15,8 @@ import (
 const (
 	linksMax     = 2000
 	megabytesMax = 8
+	rowsMax      = 5000
+	columnsMax   = 200
 )
 
 // Book is a class's results for one set.
@@ -28,51 +28,38 @@ type Book struct {
 	site      string
 	problems  []problem.Problem
 	solutions []problem.Solution
-	entries   []*entry // all links, in the order of the text
-	graded    []*entry // sorted by name
+	sheet     sheet
+	entries   []*entry // in the order of the text
+	counted   []*entry // those that are graded, without duplicates
 }
 
-// entry is a link that was handed in.
-type entry struct {
-	homework.Found
-	setID    string // "" unless the link is an intact result
-	note     string // why the teacher should check it
-	original *entry // the first entry that this one repeats, or nil
-}
-
-func (e *entry) repeats(other *entry) bool {
-	return e.setID == other.setID && strings.EqualFold(e.Name, other.Name) && slices.Equal(e.Answers, other.Answers)
-}
-
-// Grade finds the links in a text, and grades those that answer Book.Sets[setIndex]. Every other link gets a note. site is
-// as for [Figure]. It fails if the text has no links or is too long, or if the solver refuses a problem.
+// Grade finds the links in a text, and grades those that answer Book.Sets[setIndex]. Every other link gets a note. The
+// text may be a table with tabs, commas or semicolons, in which a row without a link gets a note too. site is as for
+// [Figure]. It fails if the text has no links or is too long, or if the solver refuses a problem.
 func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error) {
 	tooMuch := phrase.Errorf("That is too much to grade at once. Paste at most {1} links and {2} MB of text.", linksMax, megabytesMax)
 	if len(text) > megabytesMax<<20 {
 		return nil, tooMuch
 	}
 
-	b := &Book{Title: lang.Get("homework.untitled"), lang: lang, site: site}
+	b := &Book{Title: lang.Get("homework.untitled"), lang: lang, site: site, sheet: readSheet(text)}
+	switch _, links := b.sheet.countLinks(); {
+	case links == 0:
+		return nil, phrase.Errorf("No result links found. Students get theirs after the last problem.")
+	case links > linksMax:
+		return nil, tooMuch
+	case len(b.sheet.records) > rowsMax || b.sheet.width > columnsMax:
+		return nil, phrase.Errorf("That table is too large. Paste at most {1} rows and {2} columns.", rowsMax, columnsMax)
+	}
+	b.listEntries()
+
 	var setIDs []string
 	sets := map[string]homework.Set{}
-	for _, found := range homework.Find(text, linksMax+1) {
-		e := &entry{Found: found}
-		if len(e.Answers) > 0 {
-			e.setID = e.ID()
-			if same := slices.IndexFunc(b.entries, e.repeats); same >= 0 {
-				e.original = b.entries[same]
-			} else {
-				sets[e.setID] = e.Set
-				setIDs = append(setIDs, e.setID)
-			}
+	for _, e := range b.entries {
+		if e.setID != "" && !e.isCopy {
+			sets[e.setID] = e.Set
+			setIDs = append(setIDs, e.setID)
 		}
-		b.entries = append(b.entries, e)
-		if len(b.entries) > linksMax {
-			return nil, tooMuch
-		}
-	}
-	if len(b.entries) == 0 {
-		return nil, phrase.Errorf("No result links found. Students get theirs after the last problem.")
 	}
 
 	setID := ""
@@ -95,35 +82,8 @@ func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error)
 	}
 
 	b.admit(setID)
+	b.mergeRecords()
 	return b, nil
-}
-
-// admit decides which entries are graded, and writes the notes.
-func (b *Book) admit(setID string) {
-	byName := map[string][]*entry{}
-	for _, e := range b.entries {
-		name := strings.ToLower(e.Name)
-		namesakes := byName[name]
-		switch {
-		case e.Err != nil:
-			e.note = b.lang.Error(e.Err)
-		case e.setID == "":
-			e.note = b.lang.Get("homework.unanswered")
-		case e.setID != setID:
-			e.note = b.lang.Get("homework.other-set", "title", titleOf(b.lang, e.Set))
-		case e.original != nil:
-			e.note = b.lang.Get("homework.duplicate", "line", strconv.Itoa(e.original.Line))
-		default:
-			if len(namesakes) > 0 {
-				e.note = b.lang.Get("homework.same-name", "line", strconv.Itoa(namesakes[0].Line))
-				namesakes[0].note = b.lang.Get("homework.same-name", "line", strconv.Itoa(e.Line))
-			}
-			byName[name] = append(namesakes, e)
-			b.graded = append(b.graded, e)
-		}
-	}
-
-	slices.SortStableFunc(b.graded, func(x, y *entry) int { return cmp.Compare(strings.ToLower(x.Name), strings.ToLower(y.Name)) })
 }
 
 // marks returns right or wrong for each of a student's answers, and how many are right.

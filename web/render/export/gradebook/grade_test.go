@@ -61,14 +61,14 @@ func TestGrade(t *testing.T) {
 			t.Errorf("got %v, want %q", rows[1:], want)
 		}
 	}
-	expect(b.Students(), `=1+"1",|1 of 2|✗|✓`, "Ada|1 of 2|✗|✓", "Ada|1 of 2|✓|✗", "李雷|2 of 2|✓|✓")
+	expect(b.Students(), "李雷|2 of 2|✓|✓", "Ada|1 of 2|✗|✓", "ada|1 of 2|✗|✓", "Ada|1 of 2|✓|✗", `=1+"1",|1 of 2|✗|✓`)
 	expect(b.Attention(), "1|Eve|Belongs to another set: Old", "3|Ada|Same name as line 5", "4|ada|Duplicate of line 3",
 		"5|Ada|Same name as line 3", "7|Bob|This link is incomplete", "8||This link has the problems")
 	expect(b.Mistakes(), "|2 of 4", "Other wrong answers|1 of 4")
 
-	file, hasBOM := strings.CutPrefix(b.CSV(), "\ufeff")
+	file := b.CSV()
 	rows, err := csv.NewReader(strings.NewReader(file)).ReadAll()
-	if err != nil || !hasBOM || len(rows) != 9 || fmt.Sprint(rows[1][:5], rows[4][:6], rows[7][:2]) != `['=1+"1", 1 2 0 1] [李雷 2 2 1 1 ] [Bob ]` {
+	if err != nil || len(rows) != 9 || fmt.Sprint(rows[6][:5], rows[2][:6], rows[7][:2]) != `['=1+"1", 1 2 0 1] [李雷 2 2 1 1 ] [Bob ]` {
 		t.Errorf("CSV: %v\n%s", err, file)
 	}
 

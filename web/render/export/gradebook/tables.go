@@ -1,11 +1,10 @@
 package gradebook
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
-	"parley/internal/spreadsheet"
+	"parley/consensus/lab/practice/homework"
 )
 
 // Row is a row of a table, in plain text. The first row of a table is its header.
@@ -14,36 +13,60 @@ type Row struct {
 	Link  string // the URL that the first cell opens, or ""
 }
 
-// Summary returns the number of links and the average score, as sentences.
+// Summary returns the number of links, the average score and the line of the header, as sentences.
 func (b *Book) Summary() string {
-	text := b.lang.Get("homework.summary", "links", strconv.Itoa(len(b.entries)), "graded", strconv.Itoa(len(b.graded)))
-	if len(b.graded) == 0 {
-		return text
+	_, links := b.sheet.countLinks()
+	graded := 0
+	for _, e := range b.entries {
+		if e.isGraded {
+			graded++
+		}
 	}
-	total := 0
-	for _, e := range b.graded {
-		_, score := b.marks(e, "", "")
-		total += score
+	sentences := []string{b.lang.Get("homework.summary", "links", strconv.Itoa(links), "graded", strconv.Itoa(graded))}
+
+	if len(b.counted) > 0 {
+		total := 0
+		for _, e := range b.counted {
+			_, score := b.marks(e, "", "")
+			total += score
+		}
+		average := strconv.FormatFloat(float64(total)/float64(len(b.counted)), 'f', 1, 64)
+		sentences = append(sentences, b.lang.Get("homework.average", "n", average, "all", strconv.Itoa(len(b.problems))))
 	}
-	average := strconv.FormatFloat(float64(total)/float64(len(b.graded)), 'f', 1, 64)
-	return b.lang.Join(text, b.lang.Get("homework.average", "n", average, "all", strconv.Itoa(len(b.problems))))
+
+	if header := b.sheet.header; header != nil {
+		sentences = append(sentences, b.lang.Get("homework.header", "line", strconv.Itoa(header.line)))
+	}
+	return b.join(sentences)
 }
 
-// Attention lists the links that were not graded, or that share a name.
+// Attention lists the links and rows that were not graded, or that share a name.
 func (b *Book) Attention() []Row {
 	rows := []Row{{Cells: []string{b.lang.Get("homework.line"), b.lang.Get("results.name"), b.lang.Get("homework.note")}}}
 	for _, e := range b.entries {
-		if e.note != "" {
-			rows = append(rows, Row{Cells: []string{strconv.Itoa(e.Line), e.Name, e.note}})
+		if len(e.notes) > 0 {
+			rows = append(rows, Row{Cells: []string{strconv.Itoa(e.record.line), e.describe(), b.join(e.notes)}})
 		}
 	}
 	return rows
 }
 
+// describe returns the name and the first cells without a link, by which a teacher recognizes the student.
+func (e *entry) describe() string {
+	const cellsMax = 6
+	var cells []string
+	for _, cell := range append([]string{e.Name}, e.record.cells...) {
+		if len(cells) < cellsMax && !isBlank(cell) && (cell == e.Name || !homework.MayHoldLink(cell)) {
+			cells = append(cells, homework.Clean(cell))
+		}
+	}
+	return strings.Join(cells, " · ")
+}
+
 // Mistakes lists how many students made each mistake at least once, beginning with the most common.
 func (b *Book) Mistakes() []Row {
 	var names, unexplained []string
-	for _, e := range b.graded {
+	for _, e := range b.counted {
 		names = append(names, b.mistakesOf(e)...)
 		for i, s := range b.solutions {
 			if e.Answers[i] != s.Right && b.diagnose(i, e.Answers[i]) == "" {
@@ -54,44 +77,31 @@ func (b *Book) Mistakes() []Row {
 	}
 	rows := []Row{{Cells: []string{b.lang.Get("homework.mistake"), b.lang.Get("homework.students")}}}
 	for _, t := range append(rank(names), rank(unexplained)...) {
-		rows = append(rows, Row{Cells: []string{t.name, b.ratio(t.count, len(b.graded))}})
+		rows = append(rows, Row{Cells: []string{t.name, b.ratio(t.count, len(b.counted))}})
 	}
 	return rows
 }
 
-// Students lists each student's score, with a mark for each problem.
+// Students lists each score in the order of the text, with a mark for each problem.
 func (b *Book) Students() []Row {
 	rows := []Row{{Cells: []string{b.lang.Get("results.name"), b.lang.Get("results.right")}}}
 	for i := range b.problems {
 		rows[0].Cells = append(rows[0].Cells, strconv.Itoa(i+1))
 	}
-	for _, e := range b.graded {
-		marks, score := b.marks(e, "✓", "✗")
-		rows = append(rows, Row{append([]string{e.Name, b.ratio(score, len(marks))}, marks...), address(b.site, e.Link)})
+	for _, e := range b.entries {
+		if e.isGraded {
+			marks, score := b.marks(e, "✓", "✗")
+			rows = append(rows, Row{append([]string{e.Name, b.ratio(score, len(marks))}, marks...), address(b.site, e.Link)})
+		}
 	}
 	return rows
 }
 
-// CSV returns a file with a row for every link, and 1 or 0 for each problem. Links that were not graded come last, with
-// a note and no score. The score and the total have separate columns, because spreadsheets read "4/5" as a date.
-func (b *Book) CSV() string {
-	header := []string{b.lang.Get("results.name"), b.lang.Get("results.right"), b.lang.Get("results.asked")}
-	for i := range b.problems {
-		header = append(header, b.heading(i))
+func (b *Book) join(sentences []string) (text string) {
+	for _, sentence := range sentences {
+		text = b.lang.Join(text, sentence)
 	}
-	header = append(header, b.lang.Get("homework.mistakes"), b.lang.Get("homework.line"), b.lang.Get("homework.note"))
-	rows := [][]string{header}
-	for _, e := range b.graded {
-		marks, score := b.marks(e, "1", "0")
-		row := append([]string{e.Name, strconv.Itoa(score), strconv.Itoa(len(marks))}, marks...)
-		rows = append(rows, append(row, strings.Join(b.mistakesOf(e), " · "), strconv.Itoa(e.Line), e.note))
-	}
-	for _, e := range b.entries {
-		if !slices.Contains(b.graded, e) {
-			rows = append(rows, slices.Concat([]string{e.Name}, make([]string, len(header)-3), []string{strconv.Itoa(e.Line), e.note}))
-		}
-	}
-	return spreadsheet.CSV(rows)
+	return text
 }
 
 func (b *Book) heading(i int) string {
