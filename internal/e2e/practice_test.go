@@ -34,7 +34,7 @@ func TestExtendedCoreHasAnEnding(t *testing.T) {
 
 	skipped, shown := problem.Append.Cases()[2], map[problem.Case]bool{}
 	for _, stop := range stops {
-		p.tap("#card-all:not([hidden])")
+		p.Click("#card-all:not([hidden])")
 		p.Wait(`location.href.startsWith(` + quote(stop) + `)`)
 		seed := math.Float64bits(0.5)
 		for _, c := range lessonformat.PracticeTopics()[path.Base(stop)].Cases {
@@ -55,7 +55,7 @@ func TestExtendedCoreHasAnEnding(t *testing.T) {
 	p.Reload()
 	p.WaitText("#card-title", score)
 	p.WaitText("#card-back", "repairing a log")
-	p.tap("#card-all")
+	p.Click("#card-all")
 	p.WaitText(".comparison table", "Who can lead")
 	p.Wait(`document.documentElement.scrollWidth <= 390`)
 	p.Click(".onward .main")
@@ -85,7 +85,7 @@ func (p *Page) solveTry(t *testing.T, problems []problem.Problem) {
 	}
 	for _, progress := range answers {
 		p.WaitText("#card-progress", progress)
-		p.tap("#card-on:enabled")
+		p.Click("#card-on:enabled") // a tap so soon would make a double tap
 	}
 }
 

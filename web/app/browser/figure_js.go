@@ -8,11 +8,17 @@ import (
 	"parley/web/app/figure"
 	"parley/web/app/player"
 	"parley/web/internal/callback"
+	"parley/web/lesson"
 	"parley/web/render/export/snippet"
 )
 
 // isEmbedded reports whether the page is in an iframe of an article. In that case embedded.js has defined parleyFrame.
 func isEmbedded() bool { return js.Global().Get("parleyFrame").Truthy() }
+
+// isEmbeddedSet reports whether the page is a set of problems in an article.
+func isEmbeddedSet() bool {
+	return isEmbedded() && js.Global().Get("parleyFrame").Get("options").Get("lesson").String() == lesson.PracticePath
+}
 
 // embeddedContent is a figure or a lesson that exchanges messages with the article around it.
 type embeddedContent interface {

@@ -111,7 +111,7 @@ func (b *browser) start(boot js.Value) {
 	b.shownLabel = b.loadedLabel
 	workers, ports := b.newWorkers(boot.Get("engines").Length())
 	b.page = page.New(ports, storage{})
-	b.page.Player.Unsaved.IsExpected = isEmbedded()
+	b.page.Player.Unsaved.IsExpected = isEmbedded() && !isEmbeddedSet()
 	b.page.Fold = workspace.ParseFolds(boot.Get("fold").String())
 	b.page.SetTheme(b.html.Get("dataset").Get("theme").String()) // site.js keeps the choice, even if it cannot be stored
 	b.openContent()
@@ -129,6 +129,7 @@ func (b *browser) start(boot js.Value) {
 func (b *browser) show(preview js.Value) {
 	b.renderFirst()
 	b.listenKeys()
+	b.listenDoubleClicks()
 	b.listenPageHide()
 	if b.embedded == nil {
 		b.listenAddress()

@@ -4,17 +4,23 @@ import (
 	"strings"
 	"syscall/js"
 
+	"parley/web/app/course"
 	"parley/web/internal/callback"
 )
 
 // storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. A page that is embedded
-// in an article keeps nothing.
+// in an article keeps nothing, except that a set of problems keeps the student's work in sessionStorage.
 type storage struct{}
 
 // area returns the browser's storage for a key, and whether the page may use it.
 func (storage) area(key string) (area js.Value, ok bool) {
 	name := "localStorage"
-	if strings.HasPrefix(key, "run.") {
+	switch {
+	case isEmbeddedSet() && course.IsHomeworkKey(key):
+		name = "sessionStorage"
+	case isEmbedded():
+		return area, false
+	case strings.HasPrefix(key, "run."):
 		name = "sessionStorage"
 	}
 
@@ -24,19 +30,11 @@ func (storage) area(key string) (area js.Value, ok bool) {
 }
 
 func (s storage) Store(key, value string) bool {
-	if isEmbedded() {
-		return false
-	}
-
 	area, ok := s.area(key)
 	return ok && callback.Try(func() { area.Call("setItem", "parley."+key, value) })
 }
 
 func (s storage) Load(key string) string {
-	if isEmbedded() {
-		return ""
-	}
-
 	var item js.Value
 	if area, ok := s.area(key); ok {
 		callback.Try(func() { item = area.Call("getItem", "parley."+key) }) // the storage may be corrupt

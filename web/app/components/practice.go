@@ -22,6 +22,7 @@ type Practice struct {
 	HasOtherFindings    bool
 	OffersPlayground    bool
 	OffersSkip          bool
+	OffersStartOver     bool
 }
 
 // adaptToPractice shows a problem, the score of homework, or a list of skills.
@@ -125,6 +126,7 @@ func (c *Card) fillProblem(pr *course.Practice) {
 	c.Title = texts.Get("practice.ask." + kind)
 	c.NextLabel = texts.Get("practice.check")
 	c.CanGoNext = pr.CanAdvance()
+	c.Practice.OffersStartOver = pr.CanStartOver()
 	c.addParagraph(texts.Get("practice.given."+kind, "ballot", string(spec.AppendTerm(nil, asked.Ballot, spec.TermBallot))))
 	c.addParagraph(texts.Get("practice.how." + kind))
 }

@@ -14,6 +14,11 @@ const (
 	storageKeyStudent     = "student"
 )
 
+// IsHomeworkKey reports whether a key of the storage holds a student's name or answers.
+func IsHomeworkKey(key string) bool {
+	return key == storageKeyStudent || strings.HasPrefix(key, homeworkAnswersPrefix)
+}
+
 // Homework is a student's work on a set from a link. Its Answers are the first answers so far, in order.
 type Homework struct {
 	homework.Link
@@ -21,7 +26,7 @@ type Homework struct {
 	Status   string // whether the result link was copied, as a sentence
 
 	course      *Course
-	isRevisited bool // the set was finished on an earlier visit, perhaps by someone else
+	isRevisited bool // the set was begun on an earlier visit, perhaps by someone else
 }
 
 // LoadHomework parses the fragment of a link. For a set, it restores the name and the answers that this browser has stored.
@@ -34,7 +39,7 @@ func (c *Course) LoadHomework(fragment string) (*Homework, error) {
 	if !h.IsResult {
 		h.Name = c.ws.Storage.Load(storageKeyStudent)
 		h.restore()
-		h.isRevisited = h.IsComplete()
+		h.isRevisited = len(h.Answers) > 0
 	}
 	c.ws.Share.FindSites(func() {})
 	return h, nil

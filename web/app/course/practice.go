@@ -258,14 +258,24 @@ func (p *Practice) Alternative() (label string, do func()) {
 		return p.roundAlternative()
 	case p.IsWrong(), p.IsExtra && p.Verdict == nil:
 		return texts.Get("practice.skip"), func() { p.await(nextProblem) }
-	case p.Homework != nil && p.Homework.isRevisited:
-		return texts.Get("homework.start-over"), func() {
-			p.Homework.forget()
-			p.Results = ""
-			p.await(nextProblem)
-		}
+	case p.Current == nil && p.CanStartOver():
+		return texts.Get("homework.start-over"), p.StartOver
 	}
 	return "", func() {}
+}
+
+// CanStartOver reports whether this is homework with answers from an earlier visit, which may be someone else's.
+func (p *Practice) CanStartOver() bool {
+	return p.Homework != nil && p.Homework.isRevisited && p.Verdict == nil && !p.IsLoading()
+}
+
+// StartOver deletes the name and the answers, and opens the first problem.
+func (p *Practice) StartOver() {
+	if p.CanStartOver() {
+		p.Homework.forget()
+		p.Results = ""
+		p.await(nextProblem)
+	}
 }
 
 func (p *Practice) await(what awaited) {

@@ -103,3 +103,29 @@ func TestPracticeResumesHomework(t *testing.T) {
 	p, _ = pagetest.Learn(t, homework.Path+"#hw1-x", kept)
 	p.Says("can’t be opened")
 }
+
+func TestUnfinishedHomeworkStartsOver(t *testing.T) {
+	// The card's second button is taken by "None of them" for a problem about lost entries.
+	for _, kind := range []problem.Kind{problem.Read, problem.Loss} {
+		var set []problem.Problem
+		for seed := range uint64(3) {
+			set = append(set, practice.Generate(problem.Case{Kind: kind, Level: 1}, seed)[0])
+		}
+		kept := pagetest.Storage{}
+		p, _ := openSet(t, kept, set...)
+		p.Course.Practice().Homework.SetName("Ada")
+		answerProblem(p, true)
+		p.Press("card-on")
+		pagetest.Expect(t, "the offer on the first visit", p.HasButton("start-over"), false)
+
+		p, _ = openSet(t, kept, set...)
+		pagetest.Expect(t, "the progress", p.Screen().Card.ProgressText, "Problem 2 of 3")
+		p.Press("start-over")
+		reloaded, _ := openSet(t, kept, set...)
+		for _, p := range []*pagetest.Visitor{p, reloaded} {
+			pagetest.Expect(t, "the next student's progress", p.Screen().Card.ProgressText, "Problem 1 of 3")
+			pagetest.Expect(t, "the next student's name", p.Course.Practice().Homework.Name, "")
+			pagetest.Expect(t, "the offer", p.HasButton("start-over"), false)
+		}
+	}
+}
