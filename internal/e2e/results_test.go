@@ -32,6 +32,8 @@ func TestExtendedClassResultsOutlastTheRoom(t *testing.T) {
 	anna.Wait(`document.querySelectorAll("#knocks li").length === 1`)
 	anna.do("click", chromedp.MouseClickXY(at[0], at[1], chromedp.ClickCount(2)))
 
+	anna.Click(`#rooming [data-act="release"]`)
+	anna.WaitFor(`#rooming [data-seat="N1"] [data-act="take"]`)
 	anna.pick("#room-asking", "2")
 	anna.startRoom()
 	guests[0].Click(`[data-key="N1"]`)
