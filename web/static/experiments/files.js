@@ -36,5 +36,3 @@ export async function snippetOf(svg, picture, figure) {
     });
     return snippet;
 }
-
-export {saveBlob as save} from "../shared/save.js";
