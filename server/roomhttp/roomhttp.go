@@ -205,8 +205,13 @@ func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 	about, err := h.config.Rooms.Find(r.Context(), id)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		return respond.Refuse(http.StatusNotFound,
-			"There is no room at this link. It has ended, was empty for too long, or the link is mistyped. You can create a new one in the playground.")
+		const earlierClasses = "#do=classes" // a command of the page
+		return &respond.Refusal{
+			Status: http.StatusNotFound,
+			Reason: "There is no room at this link. It has ended, was empty for too long, or the link is mistyped. You can create a new one in the playground.",
+
+			LinkLabel: "For teachers: results of earlier classes", LinkAddress: earlierClasses,
+		}
 	case err != nil:
 		return respond.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	}

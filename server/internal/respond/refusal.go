@@ -17,6 +17,9 @@ type Refusal struct {
 	Status     int
 	Reason     string        // what is wrong and what to do, in the translatable form of package phrase
 	RetryAfter time.Duration // 0 if waiting does not help
+
+	// LinkLabel, if set, is the label of a link that the page offers. LinkAddress is relative to the site.
+	LinkLabel, LinkAddress string
 }
 
 func (r *Refusal) Error() string { return phrase.English(r.Reason) }
@@ -58,7 +61,12 @@ func (handle Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Add("Vary", "Accept, Accept-Language")
 	if strings.Contains(r.Header.Get("Accept"), "text/html") {
-		Send(w, r, refusal.Status, plainPage(w, r, http.StatusText(refusal.Status), refusal.Reason, ""))
+		link := ""
+		if refusal.LinkLabel != "" {
+			label, _ := texts.Translate(r.Header.Get("Accept-Language"), refusal.LinkLabel)
+			link = `<p><a href="` + homeOf(r) + refusal.LinkAddress + `" target="_top">` + label + "</a></p>\n"
+		}
+		Send(w, r, refusal.Status, plainPage(w, r, http.StatusText(refusal.Status), refusal.Reason, link))
 		return
 	}
 	AllowAnyOrigin(w.Header())
@@ -84,7 +92,6 @@ func plainPage(w http.ResponseWriter, r *http.Request, title, description, marku
 	description, languageCode := texts.Translate(acceptLanguage, description)
 	title, _ = texts.Translate(acceptLanguage, title)
 	homeLabel, _ := texts.Translate(acceptLanguage, "Go to the playground")
-	home := "./" + strings.Repeat("../", min(max(strings.Count(r.URL.Path, "/")-1, 0), 8)) // the site may have a path
 	return []byte(`<!doctype html>
 <html lang="` + languageCode + `">
 <meta charset="utf-8">
@@ -96,9 +103,14 @@ func plainPage(w http.ResponseWriter, r *http.Request, title, description, marku
 <body style="font: 18px/1.5 system-ui, sans-serif; max-width: 24em; margin: 10vh auto; padding: 0 16px">
 <h1 style="font-size: 24px">` + html.EscapeString(title) + `</h1>
 <p>` + html.EscapeString(description) + `</p>
-` + markup + `<p><a href="` + home + `" target="_top">` + homeLabel + `</a></p>
+` + markup + `<p><a href="` + homeOf(r) + `" target="_top">` + homeLabel + `</a></p>
 </html>
 `)
+}
+
+// homeOf returns the address of the playground relative to a request, because the site may have a path.
+func homeOf(r *http.Request) string {
+	return "./" + strings.Repeat("../", min(max(strings.Count(r.URL.Path, "/")-1, 0), 8))
 }
 
 // Form answers with a page that asks for a code. The page sends the code as ?code= to its own address.

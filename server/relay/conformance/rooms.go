@@ -92,6 +92,7 @@ func testRoomPages(t *testing.T, r Relay) {
 		{"/r/" + created.ID, 200, `<meta name="parley-room" content="` + created.ID + `"`},
 		{"/r/" + created.ID, 200, "<title>Quorums – Parley</title>"},
 		{"/r/" + strings.Repeat("a", len(created.ID)), 404, "There is no room at this link"},
+		{"/r/" + strings.Repeat("a", len(created.ID)), 404, `#do=classes" target="_top">For teachers`},
 		{"/join", 200, "Type the six letters"},
 		{"/join?code=" + frame.Code("another room"), 404, "No room has this code"},
 		{"/r/x", 404, "not a room link"},
