@@ -55,6 +55,16 @@ type stay struct {
 
 func (e *entry) isDecided() bool { return e.decidedAt != never }
 
+// hasBallotWith reports whether exactly count nodes have accepted the entry in one ballot.
+func (e *entry) hasBallotWith(count int) bool {
+	for _, acceptors := range e.acceptors {
+		if acceptors.Len() == count {
+			return true
+		}
+	}
+	return false
+}
+
 // holders returns the nodes that have the entry after any of the events from first to last.
 func (e *entry) holders(first, last int) (nodes consensus.NodeSet) {
 	for _, s := range e.stays {

@@ -217,6 +217,9 @@ var headlineClaims = []claim{
 	says(`“(.+)”.*?(?:(\d) of \d \w+ ha(?:s|ve) it|is on (\d) of)`, func(s statement, m []string) bool {
 		return s.hasCopies(m[1], number(m[2]+m[3]))
 	}),
+	says(`“(.+)” is chosen: (\d) of \d \w+ accepted it`, func(s statement, m []string) bool {
+		return slices.ContainsFunc(s.named(m[1]), func(e *entry) bool { return e.hasBallotWith(number(m[2])) })
+	}),
 	says(`(\d) copies of “(.+)” exist`, func(s statement, m []string) bool { return s.hasCopies(m[2], number(m[1])) }),
 	says(`^Only N\d has “(.+)”`, func(s statement, m []string) bool { return s.hasCopies(m[1], 1) }),
 	says(`^(N\d) \w+ “(.+)”: (\d) (?:ack|acceptance)`, func(s statement, m []string) bool {

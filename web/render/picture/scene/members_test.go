@@ -207,7 +207,7 @@ at 270ms request c1 via n1: propose 1 red`, "3 of 3 acceptors"},
 	for _, test := range tests {
 		s := sceneAtMillis(t, test.script, 350)
 		got := narrate.DescribeDecision(s.Run, s.Cursor, s.Run.State(s.Cursor.Events))
-		if !strings.Contains(got, test.want+" have it") {
+		if !strings.Contains(got, test.want) {
 			t.Errorf("%s: got %q, want %s", test.name, got, test.want)
 		}
 	}
