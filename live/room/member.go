@@ -26,6 +26,7 @@ type member struct {
 	isOwner        bool              // may do everything
 
 	isExcused      bool // they missed their last question, so the World does not wait for them until they answer again
+	wasIdle        bool // they have let a countdown run out since their last answer; a restart of the relay forgives that
 	skipsQuestions bool // they have sent frame.SkipQuestions, and have not answered since
 	lacksLesson    bool // not stored, because their page reports it again
 	hadResults     bool // they occur in results that the room has dropped, such as those of an earlier run

@@ -67,8 +67,17 @@ func (r *Room) markLatecomersAbsent() {
 }
 
 // missedBy returns the numbers of the members who had their whole countdown for a question, and have not answered.
-// A question that closes early counts against nobody.
+// A question that closes early counts against nobody. The short countdown of an excused member counts only if they have let
+// one run out before: they may be excused because they were offline, or because an owner cut the last question short.
 func (r *Room) missedBy(q *question) []uint32 {
+	return slices.DeleteFunc(r.idleMembers(q), func(number uint32) bool {
+		m := r.memberByNumber(number)
+		return m.isExcused && !m.wasIdle
+	})
+}
+
+// idleMembers returns the numbers of the members who were reachable until their countdown for a question ran out.
+func (r *Room) idleMembers(q *question) []uint32 {
 	return slices.DeleteFunc(r.silentMembers(q), func(number uint32) bool {
 		m := r.memberByNumber(number)
 		deadline := r.questions.deadline

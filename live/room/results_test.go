@@ -239,6 +239,21 @@ func TestAStudentWhoMissedAQuestionHasTheTimeThatTheirPhoneShows(t *testing.T) {
 	}
 }
 
+func TestAQuestionThatWasCutShortCostsNoLaterOne(t *testing.T) {
+	l, ada, _, gil := lessonRoom(t)
+	gil.choose(l.pose(ada, 1), 1)
+	l.until(3 * Second)
+	ada.conduct(frame.Play, 0, 0) // Fay is still thinking
+
+	for i, wantMissed := range []int{0, 1} {
+		gil.choose(l.pose(ada, uint64(2+i)), 1)
+		l.until(Minute)
+		if q := l.room.questions.list[0]; q.Open || len(q.Missed) != wantMissed {
+			t.Errorf("at her short countdown number %d, the question ends as %+v", 1+i, q.Question)
+		}
+	}
+}
+
 // Questions about the run can be frequent, so the class waits for an idle phone only at some of them.
 func TestAPhoneShowsNoCountdownUnlessTheWorldWaitsForIt(t *testing.T) {
 	l := newLab(t, "nodes 3\n", 1)

@@ -240,6 +240,7 @@ func (r *Room) waitsForExcused(now RealTime, present, asked []*member) bool {
 
 // setExcused sets whether the World continues without waiting for a member's answers.
 func (r *Room) setExcused(m *member, excused bool) {
+	m.wasIdle = m.wasIdle && excused
 	if m.isExcused != excused {
 		m.isExcused = excused
 		r.stateChanged, r.dirty = true, true
@@ -275,12 +276,15 @@ func (r *Room) closeQuestions() {
 		r.setAnswerDeadline(0)
 		return
 	}
+	var idle []uint32
 	for i := range questions.list {
 		if q := &questions.list[i]; q.Open {
 			q.Missed = r.missedBy(q)
+			idle = append(idle, r.idleMembers(q)...)
 		}
 	}
 	for _, m := range r.members { // only now, because missedBy gives excused members a shorter countdown
+		m.wasIdle = m.wasIdle || slices.Contains(idle, m.number)
 		if m.conn != nil && r.isAwaited(m) {
 			r.setExcused(m, true)
 		}
