@@ -66,8 +66,12 @@ func (b *browser) listenFiles() {
 			b.page.OpenFile(args[1].String())
 		case "page":
 			b.page.OpenFigure(args[1].String(), args[2].String())
-		case "large page":
-			b.page.Refuse(texts.Get("link.file.large"))
+		case "large":
+			b.page.RefuseLargeFile(args[1].String(), args[2].Int(), args[3].String())
+		case "not text":
+			b.page.RefuseNamedFile(args[1].String(), texts.Get("link.file.not-text"))
+		case "unreadable":
+			b.page.RefuseNamedFile(args[1].String(), texts.Get("link.file.unreadable"))
 		case "engine":
 			b.page.EngineDialog.OpenFile(args[1].String(), engineFileOf(args[2]))
 		case "large engine":

@@ -42,13 +42,12 @@ function bounded(list) {
 // isEngine reports whether a file with this name and this beginning is meant to be an engine.
 export const isEngine = (name, beginning) => beginning.startsWith("\0asm") || name.endsWith(".wasm");
 
-// readEngine calls take("engine", name, bytes), or take("large engine", name).
-export async function readEngine(file, take) {
+// readEngine returns ["engine", name, bytes], or ["large engine", name].
+export async function readEngine(file) {
     if (file.size > fileMax) {
-        take("large engine", file.name);
-    } else {
-        take("engine", file.name, new Uint8Array(await file.arrayBuffer()));
+        return ["large engine", file.name];
     }
+    return ["engine", file.name, new Uint8Array(await file.arrayBuffer())];
 }
 
 export const isExample = (digest) => digest === site.exampleDigest;
