@@ -103,7 +103,8 @@ func (r *reader) byte() byte {
 	return 0
 }
 
-// number reads an unsigned number in LEB128. It can also be used to skip a signed one.
+// number reads an unsigned number in LEB128. It can also be used to skip a signed one, unlike binary.Uvarint, for which
+// a negative number of ten bytes overflows.
 func (r *reader) number() (v uint32) {
 	for shift := 0; ; shift += 7 {
 		b := r.byte()

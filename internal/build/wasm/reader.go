@@ -1,6 +1,9 @@
 package wasm
 
-import "errors"
+import (
+	"encoding/binary"
+	"errors"
+)
 
 // ErrModule means that a file is cut short or is not a WebAssembly module of Go.
 var ErrModule = errors.New("this is not a WebAssembly file that Go has made")
@@ -34,14 +37,13 @@ func (r *Reader) Byte() byte {
 }
 
 // Unsigned reads an unsigned LEB128 number.
-func (r *Reader) Unsigned() (n uint64) {
-	for shift := 0; ; shift += 7 {
-		c := r.Byte()
-		n |= uint64(c&0x7f) << shift
-		if c < 0x80 {
-			return n
-		}
+func (r *Reader) Unsigned() uint64 {
+	n, size := binary.Uvarint(r.Unread)
+	if size <= 0 {
+		panic(ErrModule)
 	}
+	r.Unread = r.Unread[size:]
+	return n
 }
 
 // Signed reads a signed LEB128 number.
