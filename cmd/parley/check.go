@@ -81,32 +81,45 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 	if o.verbose {
 		transcript = stdout
 	}
-	status := statusOK
-	folder, err := readLessons(arg)
-	hasLessons := err == nil
-	if hasLessons {
-		published, err := sitegen.Published(content.Files)
-		if err != nil {
+	status, hasLessons := statusOK, false
+	if isDir(arg) {
+		folder, err := readLessons(arg)
+		if hasLessons = !errors.Is(err, sitegen.ErrNoLessons); hasLessons && err != nil {
 			return err
 		}
-		published.Add(folder) // its questions may refer to Parley's, as with -content
-		status = checkLessons(ctx, folder, stdout, transcript)
+		if hasLessons {
+			published, err := sitegen.Published(content.Files)
+			if err != nil {
+				return err
+			}
+			published.Add(folder) // its questions may refer to Parley's, as with -content
+			status = checkLessons(ctx, folder, stdout, transcript)
+		}
 	}
-	switch pages, err := o.readPages(ctx, arg); {
+
+	pages, err := o.readPages(ctx, arg)
+	if len(pages) > 0 {
+		status = max(status, checkPages(ctx, o.newChecker(ctx, transcript), pages, err != nil, stdout))
+	}
+	switch {
 	case err != nil:
-		return err
-	case len(pages) > 0:
-		status = max(status, checkPages(ctx, o.newChecker(ctx, transcript), pages, stdout))
-	case !hasLessons:
+		return &exitError{status: max(status, statusFailed), err: err}
+	case len(pages) == 0 && !hasLessons:
 		return fmt.Errorf("%s has no pages (.html, .md) and no lessons (lesson.txt)", arg)
 	}
 	return &exitError{status: status}
 }
 
-// checkPages prints the mistakes of the pages, and returns the exit status.
-func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
+func isDir(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir()
+}
+
+// checkPages prints the mistakes of the pages, and returns the exit status. isPartial says that other pages could not be read.
+func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, isPartial bool, stdout io.Writer) (status int) {
 	checker.Warnings = stdout
 	var mentionCount, mistakeCount int
+	list := newMistakeList(stdout, "error")
 	for _, p := range pages {
 		mistakes := checker.Check(ctx, p)
 		if ctx.Err() != nil { // runs that were cut short look like mistakes
@@ -114,7 +127,7 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 		}
 		for _, m := range mistakes {
 			mistakeCount++
-			fmt.Fprintln(stdout, m.Error())
+			list.add(m.Page, m.Error())
 			status = max(status, statusUsage)
 			if errors.Is(m.Err, article.ErrDiffers) {
 				status = statusDiffers
@@ -122,7 +135,10 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 		}
 		mentionCount += len(p.Mentions)
 	}
-	printSummary(stdout, formatCount(mentionCount, "figure or link", "figures and links"), mistakeCount)
+	list.finish()
+	if !isPartial { // "no errors" would be untrue
+		printSummary(stdout, formatCount(mentionCount, "figure or link", "figures and links"), mistakeCount)
+	}
 	return status
 }
 
@@ -138,7 +154,7 @@ func readLessons(dir string) (*sitegen.Content, error) {
 		err = pathErr.Err
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", dir, err)
+		return folder, fmt.Errorf("read %s: %w", dir, err)
 	}
 	return folder, nil
 }
@@ -150,22 +166,28 @@ func checkLessons(ctx context.Context, folder *sitegen.Content, stdout, transcri
 	if ctx.Err() != nil { // runs that were cut short look like mistakes
 		return statusFailed
 	}
+	list := newMistakeList(stdout, "error")
 	for _, m := range mistakes {
-		fmt.Fprintln(stdout, m)
+		list.add(m.File, m.Error())
 		if status = max(status, statusUsage); sitegen.IsUndecided(m) {
 			status = statusUnknown
 		}
 	}
+	list.finish()
+
 	if len(mistakes) == 0 {
 		for _, warning := range folder.TaskWarnings(ctx) {
 			fmt.Fprintln(stdout, "warning:", warning)
 		}
 	}
+	gaps := newMistakeList(stdout, "warning")
 	for _, lang := range folder.Languages() {
 		for _, gap := range folder.MissingTranslations(lang) {
-			fmt.Fprintln(stdout, "warning:", gap)
+			gaps.add(gap.File, "warning: "+gap.Error())
 		}
 	}
+	gaps.finish()
+
 	printSummary(stdout, formatCount(len(folder.Lessons)+len(folder.Questions), "lesson", "lessons"), len(mistakes))
 	return status
 }
@@ -187,25 +209,26 @@ func formatCount(n int, singular, plural string) string {
 	return fmt.Sprint(n, " ", plural)
 }
 
-// readPages reads the pages that an argument names.
+// readPages reads the pages that an argument names. It returns those that it could read, and the errors of the others.
 func (o *checkOptions) readPages(ctx context.Context, arg string) (all []*article.Page, err error) {
 	if filepath.Ext(arg) == ".txt" {
 		return nil, fmt.Errorf("%s is not a page; to check a lesson, pass its directory", arg)
 	}
 	names := []string{arg}
-	if info, err := os.Stat(arg); err == nil && info.IsDir() {
+	if isDir(arg) {
 		if names, err = pagesIn(arg); err != nil {
 			return nil, err
 		}
 	}
+	var failures []error
 	for _, name := range names {
-		page, err := article.Load(ctx, name)
-		if err != nil {
-			return nil, err
+		if page, err := article.Load(ctx, name); err != nil {
+			failures = append(failures, err)
+		} else {
+			all = append(all, page)
 		}
-		all = append(all, page)
 	}
-	return all, nil
+	return all, errors.Join(failures...)
 }
 
 // pagesIn returns the names of the pages in a folder.

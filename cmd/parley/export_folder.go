@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -57,9 +56,8 @@ func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []
 // the figure comes from. page is the figure's new page.
 func claimPage(folder *outputFolder, figure *namedFigure, page []byte) error {
 	name := figure.pageName()
-	oldPage, _ := os.ReadFile(folder.path(name)) // writing the folder reports what is wrong with the file
-	old, hasOld := article.ReadExported(oldPage)
-	next, _ := article.ReadExported(page)
+	old, hasOld := article.LoadExported(folder.path(name)) // writing the folder reports what is wrong with the file
+	next, _ := article.ReadExported(string(page))
 
 	source := sourceID(folder.dir, figure.sourceFile)
 	isFromItsPage := source == sourceID(folder.dir, folder.path(name))

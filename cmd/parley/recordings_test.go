@@ -190,7 +190,7 @@ func TestUnreadable(t *testing.T) {
 		{[]string{"replay", "-"}, strings.Replace(text, "world 1", "world 9", 1), 2, "needs a later version of Parley"},
 		{[]string{"replay", "-"}, "nodes 3\nat 1s crash n1\n", 2, "standard input is a script"},
 		{[]string{"link", "-"}, "nodes 3\nat 1s crash n1\n", 2, "parley run FILE"},
-		{[]string{"replay", "-"}, text + strings.Repeat("# much\n", 400_000), 2, "bytes, at most"},
+		{[]string{"replay", "-"}, text + strings.Repeat("# much\n", 400_000), 2, "is 2 MiB"},
 		{[]string{"replay", "#s=raft-figure-8"}, "", 2, "the link is a script"},
 		{[]string{"link", "#s=nothing"}, "", 2, `unknown scenario "nothing"`},
 		{[]string{"run", "-script", "#s=nothing"}, "", 2, `unknown scenario "nothing"`},

@@ -71,13 +71,3 @@ func TestEmptyInputIsRefused(t *testing.T) {
 		}
 	}
 }
-
-func TestUTF16IsRefusedWithAdvice(t *testing.T) {
-	for _, command := range []string{"run", "link", "sweep"} {
-		for _, file := range []string{"\xff\xfe#\x00\n\x00", "\xfe\xff\x00#\x00\n"} {
-			if r := parley(file, command, "-"); r.status == statusOK || !strings.Contains(r.stderr, "save it as UTF-8") {
-				t.Errorf("%s of %q: %v", command, file, r)
-			}
-		}
-	}
-}

@@ -93,8 +93,7 @@ func (inv *invocation) readSweep(ctx context.Context, arg string) (name, text st
 		text, err = replay.ReadTextCode(code)
 		return "the link", text, err
 	}
-	name, content, err := inv.readFile(ctx, arg)
-	return name, string(content), err
+	return inv.readFile(ctx, arg)
 }
 
 // runSweep does all runs of a sweep, on all cores.

@@ -25,7 +25,7 @@ var groups = []group{
 		"consensus/catalog/catalogtest", "web/app/page/pagetest", "web/render/picture/scene/scenetest", "web/render/model/view/viewtest",
 	}, mayImport: "contract algorithms machines trace sim check results frame catalog lab room tab content display pictures render table app wasm server"},
 
-	{name: "contract", pkgs: []string{"consensus", "consensus/spec", "internal/phrase", "internal/markup", "internal/spreadsheet", "internal/wire", "consensus/record", "consensus/stream", "internal/threshold", "internal/stray"},
+	{name: "contract", pkgs: []string{"consensus", "consensus/spec", "internal/phrase", "internal/markup", "internal/spreadsheet", "internal/wire", "consensus/record", "consensus/stream", "internal/threshold", "internal/stray", "internal/textfile"},
 		because: "everything else imports it"},
 	{name: "content", pkgs: []string{"content/...", "docs"}, because: "it only embeds text files"},
 	{name: "algorithms", pkgs: []string{"consensus/raft", "consensus/paxos", "consensus/caspaxos", "consensus/systems/...", "consensus/plugin"},

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"parley/consensus/sim/replay"
+	"parley/internal/textfile"
 	"parley/server/links"
 )
 
@@ -36,8 +37,8 @@ const codeLengthMin = 24
 // codeVersion is the first character of an encoded recording.
 const codeVersion = '1'
 
-// replyBytesMax bounds the JSON with which a site resolves a short link.
-const replyBytesMax = 4 * replay.TextMax
+// replyFile is the JSON with which a site resolves a short link.
+var replyFile = textfile.Kind{Name: "a short link's recording", BytesMax: 4 * replay.TextMax}
 
 // These patterns match the paths of a site's pages. The first group is the sub-path of the site.
 var (
@@ -129,7 +130,7 @@ func (a *Address) Resolve(ctx context.Context) (string, error) {
 	if a.Site == "" {
 		return "", fmt.Errorf("short link /s/%s has no host: prefix it with https:// and the site's name", a.ID)
 	}
-	got, err := fetch(ctx, a.Site+"/s/"+url.PathEscape(a.ID)+".json", replyBytesMax)
+	got, err := fetch(ctx, a.Site+"/s/"+url.PathEscape(a.ID)+".json", replyFile)
 	if err != nil {
 		return "", fmt.Errorf("look up the short link: %w", err)
 	}

@@ -254,14 +254,6 @@ func TestTheScriptOfAPageNamesItsSite(t *testing.T) {
 	}
 }
 
-func TestThePageOfTheLargestSizeIsRead(t *testing.T) {
-	for text, fits := range map[string]bool{"abc": true, "abcd": false} {
-		if _, err := readAtMost(strings.NewReader(text), "a.html", 3); (err == nil) != fits {
-			t.Errorf("%q: %v", text, err)
-		}
-	}
-}
-
 // A page on the web shows a figure that parley export has made, and a short link of the site that the checker was given.
 func TestTheFiguresOfAPageOnTheWeb(t *testing.T) {
 	link := recorded(t, run, func(*scenario.Script) {})

@@ -1,11 +1,13 @@
 package article
 
 import (
-	"bytes"
 	"net/url"
+	"os"
 	"strings"
 
 	"golang.org/x/net/html"
+
+	"parley/internal/textfile"
 )
 
 // Exported is what a page from `parley export` says about its figure.
@@ -16,8 +18,8 @@ type Exported struct {
 }
 
 // ReadExported reads a page that shares its program, or a single page. It reports whether the page holds a figure.
-func ReadExported(page []byte) (e Exported, ok bool) {
-	tokenizer := html.NewTokenizer(bytes.NewReader(page))
+func ReadExported(page string) (e Exported, ok bool) {
+	tokenizer := html.NewTokenizer(strings.NewReader(page))
 	for kind := tokenizer.Next(); kind != html.ErrorToken; kind = tokenizer.Next() {
 		if kind != html.StartTagToken && kind != html.SelfClosingTagToken {
 			continue
@@ -40,6 +42,21 @@ func ReadExported(page []byte) (e Exported, ok bool) {
 
 	look, _ := url.ParseQuery(e.Look)
 	return e, e.Link != "" || look.Has("lesson")
+}
+
+// LoadExported is like ReadExported, for a file. One that cannot be read holds no figure.
+func LoadExported(file string) (e Exported, ok bool) {
+	f, err := os.Open(file)
+	if err != nil {
+		return e, false
+	}
+	defer f.Close()
+
+	text, err := textfile.Read(f, PageFile)
+	if err != nil {
+		return e, false
+	}
+	return ReadExported(text)
 }
 
 // Address returns the address of the figure, without a site.

@@ -10,10 +10,12 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"parley/internal/textfile"
 )
 
-// pageBytesMax is the largest size of a page. A page that `parley export` has made has up to 5 MB.
-const pageBytesMax = 16 << 20
+// PageFile is an article, an exported page or its program. A single page has about 6 MB.
+var PageFile = textfile.Kind{Name: "a page", BytesMax: 64 << 20}
 
 // client has a timeout, because an author may have written a wrong address.
 var client = http.Client{Timeout: 30 * time.Second}
@@ -31,10 +33,10 @@ func Load(ctx context.Context, name string) (*Page, error) {
 	return Parse(finalName, content), nil
 }
 
-// read returns the content of a file or a web address, of at most pageBytesMax bytes, and its name after any redirects.
+// read returns the content of a file or a web address, as text, and its name after any redirects.
 func read(ctx context.Context, name string) (content []byte, finalName string, err error) {
 	if isWebAddress(name) {
-		got, err := fetch(ctx, name, pageBytesMax)
+		got, err := fetch(ctx, name, PageFile)
 		if err != nil {
 			return nil, "", err
 		}
@@ -49,7 +51,7 @@ func read(ctx context.Context, name string) (content []byte, finalName string, e
 		return nil, "", err
 	}
 	defer func() { _ = f.Close() }()
-	content, err = readAtMost(f, name, pageBytesMax)
+	content, err = readText(f, name, PageFile)
 	return content, name, err
 }
 
@@ -104,8 +106,8 @@ type download struct {
 	finalURL *url.URL // after redirects; relative links in the body start from here
 }
 
-// fetch sends a GET request. A body above bytesMax is an error.
-func fetch(ctx context.Context, address string, bytesMax int64) (download, error) {
+// fetch sends a GET request. The body of a successful response must be text.
+func fetch(ctx context.Context, address string, kind textfile.Kind) (download, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return download{}, err
@@ -115,15 +117,18 @@ func fetch(ctx context.Context, address string, bytesMax int64) (download, error
 		return download{}, err
 	}
 	defer func() { _ = response.Body.Close() }()
-	body, err := readAtMost(response.Body, address, bytesMax)
+	body, err := readText(response.Body, address, kind)
+	if response.StatusCode != http.StatusOK {
+		err = nil // the status says more
+	}
 	return download{body, response.StatusCode, response.Request.URL}, err
 }
 
-// readAtMost reads r to its end, and fails if r has more than bytesMax bytes. name is used in the error.
-func readAtMost(r io.Reader, name string, bytesMax int64) ([]byte, error) {
-	b, err := io.ReadAll(io.LimitReader(r, bytesMax+1))
-	if err == nil && int64(len(b)) > bytesMax {
-		err = fmt.Errorf("%s is larger than %d bytes", name, bytesMax)
+// readText reads a file. name is used in the error.
+func readText(r io.Reader, name string, kind textfile.Kind) ([]byte, error) {
+	text, err := textfile.Read(r, kind)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	return b, err
+	return []byte(text), nil
 }

@@ -3,6 +3,7 @@ package article
 import (
 	"bytes"
 	"regexp"
+	"slices"
 
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
@@ -17,7 +18,7 @@ var jsxTag = regexp.MustCompile(`^<[\w-]+\s[^<>]*=\{`)
 
 // addMarkdown records the runs in the links, images and HTML of a Markdown page. Code is skipped.
 func (p *Page) addMarkdown(source []byte) {
-	lineAt := func(offset int) int { return 1 + bytes.Count(source[:max(offset, 0)], []byte("\n")) }
+	lineAt := lineFinder(source)
 	addLink := func(n ast.Node, address []byte) {
 		address = util.ResolveEntityNames(util.ResolveNumericReferences(util.UnescapePunctuations(address)))
 		p.addMention(Mention{Line: lineAt(n.Pos()), Element: "a", RawAddress: string(address)})
@@ -62,7 +63,7 @@ func (p *Page) addMarkdown(source []byte) {
 			p.addIndented(lineAt(n.Lines().At(0).Start), n.Lines().Value(source))
 		case *ast.Text:
 			for i := n.Segment.Start; i < n.Segment.Stop; i++ {
-				if source[i] == '<' && p.readTagInText(source, i) {
+				if source[i] == '<' && p.readTagInText(source, i, lineAt) {
 					markup[i] = '<'
 				}
 			}
@@ -73,9 +74,23 @@ func (p *Page) addMarkdown(source []byte) {
 	p.addElements(markup)
 }
 
+// lineFinder returns a function that gives the line of an offset in a text, from 1.
+func lineFinder(source []byte) func(offset int) int {
+	var lineEnds []int
+	for i, b := range source {
+		if b == '\n' {
+			lineEnds = append(lineEnds, i)
+		}
+	}
+	return func(offset int) int {
+		linesBefore, _ := slices.BinarySearch(lineEnds, offset)
+		return 1 + linesBefore
+	}
+}
+
 // readTagInText reports whether the < at an offset, which CommonMark takes for text, begins an element in the page's dialect.
 // If it begins a figure's tag that does not work, it records that.
-func (p *Page) readTagInText(source []byte, offset int) (isElement bool) {
+func (p *Page) readTagInText(source []byte, offset int, lineAt func(int) int) (isElement bool) {
 	before, rest := source[:offset], source[offset:]
 	if jsxTag.Match(rest) {
 		return true
@@ -84,9 +99,13 @@ func (p *Page) readTagInText(source []byte, offset int) (isElement bool) {
 		return false
 	}
 
+	if len(p.unreadable) > mentionsMax { // an unclosed tag is read to the end of the page, each time
+		return false
+	}
+
 	err := p.checkTagInText(rest)
 	if err != nil {
-		p.addUnreadable(1+bytes.Count(before, []byte("\n")), err)
+		p.addUnreadable(lineAt(offset), err)
 	}
 	return err == nil
 }

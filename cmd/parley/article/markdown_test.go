@@ -2,6 +2,7 @@ package article
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -40,5 +41,18 @@ func TestMarkdown(t *testing.T) {
 		if !slices.Equal(lines, c.lines) {
 			t.Errorf("%s: runs on lines %v, want %v", name, lines, c.lines)
 		}
+	}
+}
+
+// The time for each link must not grow with their number.
+func BenchmarkMarkdownLinks(b *testing.B) {
+	for _, count := range []int{30_000, 300_000} {
+		post := []byte(strings.Repeat("See [the paper](https://example.com/paper).\n\n", count))
+		b.Run(strconv.Itoa(count), func(b *testing.B) {
+			for b.Loop() {
+				Parse("post.md", post)
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*count), "ns/link")
+		})
 	}
 }

@@ -1,12 +1,12 @@
 package respond
 
 import (
-	"bytes"
 	"errors"
-	"io"
 	"net/http"
+	"strings"
 	"time"
-	"unicode/utf8"
+
+	"parley/internal/textfile"
 )
 
 // Post reads the text in the body of a POST request. It checks which site the text comes from, how large it is,
@@ -48,19 +48,19 @@ func (p *Post) Read(w http.ResponseWriter, r *http.Request) (string, error) {
 	if p.crossOrigin.Check(r) != nil {
 		return "", Refuse(http.StatusForbidden, p.ForeignOrigin)
 	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(p.BytesMax)))
+	body, err := textfile.Read(http.MaxBytesReader(w, r.Body, int64(p.BytesMax)), textfile.Kind{BytesMax: p.BytesMax})
 	switch _, tooLarge := errors.AsType[*http.MaxBytesError](err); {
-	case tooLarge:
+	case tooLarge || errors.Is(err, textfile.ErrTooLarge):
 		return "", Refuse(http.StatusRequestEntityTooLarge, p.TooLarge)
+	case errors.Is(err, textfile.ErrNotText):
+		return "", Refuse(http.StatusBadRequest, p.NotUTF8)
 	case err != nil:
 		return "", Refuse(http.StatusBadRequest, p.IncompleteBody)
-	case !utf8.Valid(body):
-		return "", Refuse(http.StatusBadRequest, p.NotUTF8)
-	case len(bytes.TrimSpace(body)) == 0:
+	case strings.TrimSpace(body) == "":
 		return "", Refuse(http.StatusBadRequest, p.EmptyBody)
 	}
 	if wait := p.Throttle(r); wait > 0 {
 		return "", TooOften(wait, p.TooOften)
 	}
-	return string(body), nil
+	return body, nil
 }

@@ -7,14 +7,10 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"path"
 	"reflect"
 	"regexp"
 	"slices"
-	"strings"
 
-	"parley/consensus/sim/scenario"
-	"parley/internal/stray"
 	"parley/web/lesson"
 )
 
@@ -38,6 +34,7 @@ type Content struct {
 	own            *Content                // what Add has added; nil if it was not called
 	otherQuestions []*Question             // which Questions may refer to, see Add
 	otherLessons   map[string]lesson.Files // likewise
+	unreadable     []lesson.Diagnostic     // the files that Read has left out
 	glossaryText   string                  // the content of glossaryFile
 	experiments    fs.FS                   // laid out like content/experiments; nil if there are none
 	article        fs.FS                   // laid out like content/article
@@ -63,7 +60,11 @@ func Published(folder fs.FS) (*Content, error) {
 		courseText: text("course.txt"), topicsText: text("topics.txt"), systemsText: text("systems.txt"),
 	}
 	lessons, questions := sub("lessons"), sub("questions")
-	return c, errors.Join(append(problems, c.read(lessons, ""), c.read(questions, ""))...)
+	problems = append(problems, c.read(lessons, ""), c.read(questions, ""))
+	for _, mistake := range c.unreadable {
+		problems = append(problems, mistake)
+	}
+	return c, errors.Join(problems...)
 }
 
 // ChangedSince returns, for Check, the lessons and questions that old lacks or has in another form.
@@ -73,17 +74,6 @@ func (c *Content) ChangedSince(old *Content) *Content {
 	isSame := func(q *Question) bool { return reflect.DeepEqual(q, old.question(q.Name)) }
 	changed.Questions = slices.DeleteFunc(slices.Clone(c.Questions), isSame)
 	return changed
-}
-
-// Read returns the lessons and questions in a folder and its subfolders. If the folder itself is a single lesson, that
-// lesson is named rootName.
-func Read(dir fs.FS, rootName string) (*Content, error) {
-	c := new(Content)
-	err := c.read(dir, rootName)
-	if err == nil && len(c.Lessons)+len(c.Questions) == 0 {
-		err = errors.New("no lesson.txt in this directory or its subdirectories")
-	}
-	return c, err
 }
 
 // lessonHeading matches a line such as "lesson 4 raft", and captures what precedes the part of the course.
@@ -118,38 +108,8 @@ func (c *Content) Add(own *Content) (replaced []string) {
 	return replaced
 }
 
-func (c *Content) read(dir fs.FS, rootName string) error {
-	if c.Lessons == nil {
-		c.Lessons = map[string]lesson.Files{}
-	}
-	err := fs.WalkDir(stray.Hide(dir), ".", func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || path.Ext(file) != ".txt" {
-			return err
-		}
-		data, err := fs.ReadFile(dir, file)
-		text := scenario.TrimByteOrderMark(string(data))
-		if d.Name() == glossaryFile {
-			c.glossaryText = text
-		} else if strings.Contains(text, "\n"+partPrefix+"lesson.txt") {
-			c.Questions = append(c.Questions, parseQuestion(strings.TrimSuffix(d.Name(), ".txt"), text))
-		}
-		folder := path.Dir(file)
-		if folder == "." {
-			folder = rootName
-		}
-		if c.Lessons[folder] == nil {
-			c.Lessons[folder] = lesson.Files{}
-		}
-		c.Lessons[folder][d.Name()] = text
-		return err
-	})
-	maps.DeleteFunc(c.Lessons, func(_ string, files lesson.Files) bool { return files["lesson.txt"] == "" })
-	slices.SortStableFunc(c.Questions, func(a, b *Question) int { return cmp.Or(a.sortGroup()-b.sortGroup(), a.Number-b.Number) })
-	return err
-}
-
 // Check plays all lessons and questions in all languages, and returns their mistakes in the order of files and lines.
 // If transcript is not nil, it receives the texts that a reader sees.
 func (c *Content) Check(ctx context.Context, transcript io.Writer) []lesson.Diagnostic {
-	return slices.Concat(checkLessons(ctx, c.Lessons, transcript), c.checkExplainedControls(), c.checkQuestions(ctx, transcript))
+	return slices.Concat(c.unreadable, checkLessons(ctx, c.Lessons, transcript), c.checkExplainedControls(), c.checkQuestions(ctx, transcript))
 }

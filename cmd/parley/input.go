@@ -1,0 +1,83 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"os"
+
+	"parley/cmd/parley/article"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/trace/journal"
+	"parley/internal/textfile"
+)
+
+// The kinds of files that a FILE on the command line can be, apart from article.PageFile.
+var (
+	scriptFile  = textfile.Kind{Name: "a script, a recording or an experiment", BytesMax: replay.TextMax}
+	journalFile = textfile.Kind{Name: "a journal", BytesMax: journal.SizeMax}
+)
+
+// readFile returns the name of a file for messages, and its text; - is standard input. If the file is too large, or is not
+// text, the error wraps a *scriptError.
+func (inv *invocation) readFile(ctx context.Context, name string) (displayName, text string, err error) {
+	var input io.Reader = interruptibleReader{ctx, inv.stdin}
+	displayName = "standard input"
+	if name != "-" {
+		f, err := os.Open(name)
+		if err != nil {
+			return name, "", err
+		}
+		defer f.Close()
+		displayName, input = name, f
+	}
+
+	buffered := bufio.NewReader(input)
+	text, err = textfile.Read(buffered, kindOfFile(buffered))
+	if errors.Is(err, textfile.ErrTooLarge) || errors.Is(err, textfile.ErrNotText) {
+		err = wrongInput(&scriptError{displayName, err})
+	}
+	return displayName, text, err
+}
+
+// kindOfFile tells journals and pages, which may be far longer than scripts, by their first character.
+func kindOfFile(file *bufio.Reader) textfile.Kind {
+	const firstCharacterEnd = 4 // in each encoding, after a byte order mark
+	start, _ := file.Peek(firstCharacterEnd)
+	switch {
+	case bytes.ContainsRune(start, '#'): // a comment may have any character
+	case bytes.ContainsRune(start, '{'):
+		return journalFile
+	case bytes.ContainsRune(start, '<'):
+		return article.PageFile
+	}
+	return scriptFile
+}
+
+// interruptibleReader stops waiting for a terminal or a pipe when its context ends.
+type interruptibleReader struct {
+	ctx context.Context
+	in  io.Reader
+}
+
+func (r interruptibleReader) Read(b []byte) (int, error) {
+	var (
+		n   int
+		err error
+	)
+	own := make([]byte, len(b)) // an abandoned read must not write to b
+	done := make(chan struct{})
+	go func() {
+		n, err = r.in.Read(own)
+		close(done)
+	}()
+
+	select {
+	case <-done:
+		return copy(b, own[:n]), err
+	case <-r.ctx.Done():
+		return 0, errInterrupted
+	}
+}
