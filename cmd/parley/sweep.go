@@ -46,6 +46,9 @@ func (o *sweepOptions) run(ctx context.Context, inv *invocation) error {
 	if inv.flags.NArg() != 1 {
 		return wrongUsage(errors.New("expected one LINK or FILE"))
 	}
+	if o.seedCount > sweep.RunsMax {
+		return wrongUsage(fmt.Errorf("-seeds must be 1 to %d, not %d", sweep.RunsMax, o.seedCount))
+	}
 	name, text, err := inv.readSweep(ctx, inv.flags.Arg(0))
 	if errors.Is(err, errInterrupted) {
 		return err

@@ -6,6 +6,7 @@ package lab
 import (
 	"errors"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
@@ -21,6 +22,7 @@ import (
 // incomplete. The status is then never Passed: it is NotRun for an invalid script, and Unknown for an incomplete run,
 // unless the part that did run has Failed.
 func Run(script string) (verdict.Verdict, error) {
+	script = strings.TrimPrefix(script, "\ufeff") // the byte order mark of a file that the caller has read
 	s, err := scenario.ParseFor(script, catalog.Known())
 	if err != nil {
 		return verdict.Verdict{}, err

@@ -96,6 +96,14 @@ var errNoFact = errors.New("a fact is missing, for example: n2 is leader")
 
 // ParseFact reads a fact. The error is a sentence without a full stop.
 func ParseFact(text string) (*Fact, error) {
+	f, err := parseClauses(text)
+	if err != nil {
+		return nil, scenario.ExplainTyping(text, err)
+	}
+	return f, nil
+}
+
+func parseClauses(text string) (*Fact, error) {
 	words, err := splitWords(text)
 	if err != nil {
 		return nil, err
@@ -126,7 +134,10 @@ func ParseFact(text string) (*Fact, error) {
 func splitWords(text string) (words []string, err error) {
 	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
 		if text[0] != '"' {
-			word, rest, _ := strings.Cut(text, " ")
+			word, rest := scenario.CutWord(text)
+			if strings.ContainsAny(word, scenario.CurlyQuotes) {
+				return nil, errors.New(`expected " in ` + word)
+			}
 			words, text = append(words, word), rest
 			continue
 		}
@@ -141,10 +152,12 @@ func splitWords(text string) (words []string, err error) {
 
 // parseClause reads the words between two conjunctions.
 func parseClause(words []string) (c clause, err error) {
-	if n := len(words); n > 2 && words[n-2] == "for" {
-		if span, err := scenario.ParseSpan(words[n-1]); err == nil { // otherwise it may be "voted for n2"
-			c.minDuration, words = span, words[:n-2]
+	// A time begins with a digit, unlike the node in "voted for n2".
+	if n := len(words); n > 2 && words[n-2] == "for" && words[n-1][0] >= '0' && words[n-1][0] <= '9' {
+		if c.minDuration, err = scenario.ParseSpan(words[n-1]); err != nil {
+			return c, err
 		}
+		words = words[:n-2]
 	}
 	if len(words) == 2 && words[1] == "passed" {
 		c.verb = &verbPassed

@@ -185,8 +185,9 @@ var ShowablePanels = []string{"logs", LargeLogs, Board, "timeline", "clients", "
 func (l *Lesson) sharePictures() {
 	for _, picture := range []string{"logs", LargeLogs, Board, "timeline", Options} {
 		shows := func(s Step) bool { return slices.Contains(s.VisiblePanels, picture) }
+		isShown := slices.ContainsFunc(l.Steps, shows)
 		for i := range l.Steps {
-			if s := &l.Steps[i]; !shows(*s) && slices.ContainsFunc(l.Steps, shows) {
+			if s := &l.Steps[i]; isShown && !shows(*s) {
 				s.VisiblePanels = append(s.VisiblePanels, picture)
 			}
 		}

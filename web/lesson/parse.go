@@ -32,9 +32,10 @@ const StepsFile = "lesson.txt"
 // It returns as much of the lesson as it could read, and all mistakes.
 func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
 	p := parser{lesson: &Lesson{Name: name}, files: files, runName: "run", fileName: StepsFile}
-	for line := range strings.Lines(files[StepsFile]) {
+	p.stepIDs, p.optionsByRun = map[string]bool{}, map[string]map[string]bool{}
+	for _, line := range scenario.Lines(files[StepsFile]) {
 		p.lineNumber++
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+		if line = strings.TrimSpace(scenario.PlainSpaces(line)); line != "" && line[0] != '#' {
 			p.readLine(line)
 		}
 	}
@@ -64,6 +65,9 @@ type parser struct {
 	lineNumber int            // the line for which mistakes are reported
 	mistakes   []Diagnostic
 	gapCount   int // how many of the mistakes are from reportGap
+
+	stepIDs      map[string]bool
+	optionsByRun map[string]map[string]bool // see runOptions
 }
 
 // reportDiagnostic records a mistake in the current line.
@@ -79,8 +83,7 @@ func (p *parser) reportGap(why string) {
 
 // readLine reads a line of lesson.txt.
 func (p *parser) readLine(line string) {
-	word, rest, _ := strings.Cut(line, " ")
-	rest = strings.TrimSpace(rest)
+	word, rest := scenario.CutWord(line)
 	l := p.lesson
 
 	switch word {
@@ -95,7 +98,7 @@ func (p *parser) readLine(line string) {
 	case "options":
 		p.options = strings.Fields(rest)
 		for _, name := range p.options {
-			if !strings.Contains(p.files[p.runName+".txt"], "option "+name+" ") {
+			if !p.runOptions()[name] {
 				p.reportDiagnostic("set the option " + name + " in " + p.runName + ".txt, even if it has its default value")
 			}
 		}
@@ -124,6 +127,21 @@ func (p *parser) readLine(line string) {
 	}
 }
 
+// runOptions returns the options that the current run sets. It reads each script only once.
+func (p *parser) runOptions() map[string]bool {
+	if p.optionsByRun[p.runName] == nil {
+		options := map[string]bool{}
+		for _, line := range scenario.Lines(p.files[p.runName+".txt"]) {
+			words := strings.Fields(line)
+			if i := slices.Index(words, "option"); i >= 0 && i+1 < len(words) {
+				options[words[i+1]] = true
+			}
+		}
+		p.optionsByRun[p.runName] = options
+	}
+	return p.optionsByRun[p.runName]
+}
+
 // readHeading reads the first line, such as "lesson raft", "lesson 4 own" or "challenge". word is its first word.
 func (p *parser) readHeading(word, rest string) {
 	l := p.lesson
@@ -147,9 +165,10 @@ func (p *parser) beginStep(kind Kind, id string) {
 	if id == "" || strings.Contains(id, " ") {
 		p.reportDiagnostic("a step has a name of one word: \"" + string(kind) + " crash\"")
 	}
-	if slices.ContainsFunc(l.Steps, func(s Step) bool { return s.ID == id }) {
+	if p.stepIDs[id] {
 		p.reportDiagnostic("there is already a step " + id)
 	}
+	p.stepIDs[id] = true
 	p.checkLastStep()
 	l.Steps = append(l.Steps, Step{ID: id, Kind: kind, Run: p.runName, Stage: p.stage, Simplified: p.simplified, Options: p.options, Line: p.lineNumber})
 }
@@ -254,6 +273,9 @@ var allowedLines = map[Kind]string{
 	Do:      "when, show, goal, fail, paused, solution, buttons",
 }
 
+// The bounds of the number of answers to a question.
+const answersMin, answersMax = 2, 4
+
 // checkLastStep checks the last step once all its lines are read.
 func (p *parser) checkLastStep() {
 	if len(p.lesson.Steps) == 0 {
@@ -268,7 +290,6 @@ func (p *parser) checkLastStep() {
 			rightCount++
 		}
 	}
-	const answersMin, answersMax = 2, 4
 	answerCountOK := len(s.Answers) >= answersMin && len(s.Answers) <= answersMax
 	switch {
 	case s.Kind == Predict && (rightCount != 1 || !answerCountOK):

@@ -14,9 +14,9 @@ const defaultLength = 10 * consensus.Second
 
 // ScriptLength returns the length of the run that a script describes.
 func ScriptLength(script string) consensus.Time {
-	for line := range strings.Lines(script) {
-		if span, ok := strings.CutPrefix(strings.TrimSpace(line), "for "); ok {
-			if t, err := scenario.ParseSpan(strings.TrimSpace(span)); err == nil && t > 0 {
+	for _, line := range scenario.Lines(script) {
+		if word, span := scenario.CutWord(line); word == "for" {
+			if t, err := scenario.ParseSpan(span); err == nil && t > 0 {
 				return t
 			}
 		}

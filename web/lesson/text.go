@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 )
 
@@ -78,13 +79,12 @@ func (p *parser) readTexts(file, text string) (header Text) {
 
 	sections := map[string]*Section{}
 	var section *Section
-	for line := range strings.Lines(text) {
+	for _, line := range scenario.Lines(text) {
 		p.lineNumber++
-		line = strings.TrimSpace(line)
-		switch id, isSection := strings.CutPrefix(line, "== "); {
+		line = strings.TrimSpace(strings.ReplaceAll(line, "\t", " ")) // prose keeps its no-break spaces
+		switch mark, id := scenario.CutWord(line); {
 		case line == "":
-		case isSection:
-			id = strings.TrimSpace(id)
+		case mark == "==" && id != "":
 			if sections[id] != nil {
 				p.reportDiagnostic("there are two sections " + id)
 			}
@@ -150,7 +150,7 @@ func (p *parser) assignSections(sections map[string]*Section) {
 func (p *parser) readHeaderLine(t *Text, line string) {
 	name, text, _ := strings.Cut(line, ":")
 	text = strings.TrimSpace(text)
-	switch name {
+	switch strings.TrimSpace(name) {
 	case "title":
 		t.Title = text
 	case "about":
@@ -184,7 +184,7 @@ func (p *parser) readSectionLine(s *Section, line string) {
 		s.FailedText = text
 	case "-":
 		key, description, _ := strings.Cut(text, ":")
-		s.Answers = append(s.Answers, AnswerText{Key: key, Text: strings.TrimSpace(description), Line: p.lineNumber})
+		s.Answers = append(s.Answers, AnswerText{Key: strings.TrimSpace(key), Text: strings.TrimSpace(description), Line: p.lineNumber})
 	case ">":
 		switch n := len(s.Answers); {
 		case n > 0 && s.Answers[n-1].Why == "":
@@ -226,6 +226,10 @@ func (p *parser) checkSection(step *Step) {
 
 // checkAnswerTexts reports answers without texts, and texts without an answer.
 func (p *parser) checkAnswerTexts(step *Step) {
+	if len(step.Answers) > answersMax { // already reported, and comparing them all would take quadratic time
+		return
+	}
+
 	section := &step.Text
 	for _, a := range step.Answers {
 		if text := section.Answer(a.Key); text.Text == "" || text.Why == "" {

@@ -30,8 +30,10 @@ const (
 	textBytesMax  = 16 << 10
 	axisValuesMax = 16
 	measuresMax   = 4
-	runsMax       = 2_000_000
 )
+
+// RunsMax is the largest number of runs of a sweep.
+const RunsMax = 2_000_000
 
 // defaultSeeds is the number of seeds of a sweep without a line "seeds".
 const defaultSeeds = 100
@@ -90,7 +92,7 @@ func Parse(text string) (*Sweep, error) {
 
 	s := &Sweep{Seeds: defaultSeeds, Plot: Plots[0], knownNames: catalog.Known()}
 	s.Axes[0].Values, s.Axes[1].Values = []string{""}, []string{""}
-	for line := range strings.Lines(scenario.TrimByteOrderMark(text)) {
+	for _, line := range scenario.Lines(scenario.TrimByteOrderMark(text)) {
 		s.lines = append(s.lines, strings.Join(strings.Fields(line), " "))
 		if err := s.parseSharedLine(s.lines[len(s.lines)-1]); err != nil {
 			return nil, s.errorAt(len(s.lines), err)
@@ -110,8 +112,8 @@ func Parse(text string) (*Sweep, error) {
 			s.Cells = append(s.Cells, cell)
 		}
 	}
-	if s.RunCount() > runsMax {
-		return nil, &scenario.Error{Why: phrase.Format("a sweep can have at most {1} runs, not {2}", runsMax, s.RunCount())}
+	if s.RunCount() > RunsMax {
+		return nil, &scenario.Error{Why: phrase.Format("a sweep can have at most {1} runs, not {2}", RunsMax, s.RunCount())}
 	}
 	return s, nil
 }
@@ -133,7 +135,8 @@ func (s *Sweep) newCell(values [2]string) (Cell, error) {
 
 // errorAt adds a line's number and text to err. Lines count from 1.
 func (s *Sweep) errorAt(line int, err error) error {
-	return &scenario.Error{Line: line, Text: s.lines[line-1], Why: phrase.Of(err)}
+	text := s.lines[line-1]
+	return &scenario.Error{Line: line, Text: text, Why: phrase.Of(scenario.ExplainTyping(text, err))}
 }
 
 // sharedKeywords begin the lines that apply to all runs.
@@ -150,8 +153,11 @@ func (s *Sweep) parseSharedLine(line string) (err error) {
 	case "seed", "seeds":
 		s.Seeds, err = strconv.Atoi(rest)
 		// "seed" is refused, because the sweep chooses the seed of each run.
-		if keyword == "seed" || err != nil || s.Seeds < 1 || s.Seeds > runsMax {
+		if keyword == "seed" || err != nil {
 			return errors.New("expected the number of seeds per combination: seeds 1000")
+		}
+		if s.Seeds < 1 || s.Seeds > RunsMax {
+			return phrase.Errorf("{1} must be {2} to {3}, not {4}", keyword, 1, RunsMax, rest)
 		}
 	case "vary":
 		return s.parseAxis(rest)
@@ -177,6 +183,10 @@ func (s *Sweep) parseSharedLine(line string) (err error) {
 // parseAxis reads "nodes (Size of the cluster): 3, 5, 7".
 func (s *Sweep) parseAxis(text string) error {
 	name, label, list, err := parseNamed(text)
+	if scenario.CommaInNumber(list) >= 0 {
+		return errors.New("put a space after each comma that separates two values")
+	}
+
 	values := splitList(list)
 	unusedAxis := slices.IndexFunc(s.Axes[:], func(a Axis) bool { return a.Name == "" })
 	if unusedAxis < 0 || len(values) > axisValuesMax || slices.Contains(values, "") {

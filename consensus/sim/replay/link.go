@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"parley/consensus/sim/scenario"
 )
 
 // A code is a recording as text for a link. Its first character is the version of the encoding. The
@@ -149,12 +151,21 @@ func inflate(b []byte) (body, rest []byte, err error) {
 // TextCode returns the code of a link that holds a text instead of a recording, such as the text of a sweep.
 func TextCode(text string) string { return encodeCode(deflate([]byte(text))) }
 
-// ReadTextCode is the opposite of TextCode. An error is an *Error.
+// ReadTextCode returns the text of the sweep that TextCode has encoded. An error is an *Error.
 func ReadTextCode(code string) (string, error) {
 	packed, err := decodeCode(code)
 	if err != nil {
 		return "", err
 	}
 	text, _, err := inflate(packed)
-	return string(text), err
+
+	// In a link, "vary size: 3,5" has two values. A sweep refuses that as ambiguous, so the values get their space.
+	lines := strings.Split(string(text), "\n")
+	for i, line := range lines {
+		head, list, hasList := strings.Cut(line, ":")
+		if word, _ := scenario.CutWord(head); word == "vary" && hasList && scenario.CommaInNumber(list) >= 0 {
+			lines[i] = head + ":" + strings.ReplaceAll(strings.ReplaceAll(list, ", ", ","), ",", ", ")
+		}
+	}
+	return strings.Join(lines, "\n"), err
 }

@@ -88,7 +88,7 @@ func readText(text string, parseScript func(string) (scenario.Script, error)) (r
 func (t *textReader) readLines(text string) (string, error) {
 	script := make([]byte, 0, len(text))
 	lineNumber := 0
-	for line := range strings.SplitSeq(text, "\n") {
+	for _, line := range scenario.Lines(text) {
 		lineNumber++
 		consumed, err := t.readLine(firstWords(line))
 		if err != nil {

@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"encoding/hex"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -60,31 +62,8 @@ const blanks = " \t"
 
 func trimBlanks(s string) string { return strings.Trim(s, blanks) }
 
-// trimLine returns a line without its line break and the blanks around it, and with plain spaces between its words.
-func trimLine(s string) string {
-	s = replaceNoBreakSpaces(s)
-	return trimBlanks(strings.TrimSuffix(strings.TrimSuffix(s, "\n"), "\r"))
-}
-
-// noBreakSpace often stands for a space in text that was copied from a web page or a slide.
-const noBreakSpace = "\u00a0"
-
-// replaceNoBreakSpaces turns a line's no-break spaces into plain ones, unless they are all inside its title, names,
-// caption or commands. There they are data: recordings and stored rooms hold them unquoted, and must replay exactly.
-func replaceNoBreakSpaces(line string) string {
-	before, _, found := strings.Cut(line, noBreakSpace)
-	if !found {
-		return line
-	}
-
-	isInSetting := strings.HasPrefix(before, "title ") || strings.HasPrefix(before, "names ")
-	isInCaption := strings.Contains(before, " mark ")
-	isInCommand := strings.Contains(before, ": ")
-	if isInSetting || isInCaption || isInCommand {
-		return line
-	}
-	return strings.ReplaceAll(line, noBreakSpace, " ")
-}
+// trimLine returns a line without the blanks around it, and with plain spaces between its words.
+func trimLine(s string) string { return trimBlanks(replaceNoBreakSpaces(s)) }
 
 // cutAndTrim is like strings.Cut, but removes the blanks around both parts.
 func cutAndTrim(s, separator string) (before, after string, found bool) {
@@ -138,6 +117,7 @@ func parseText(s, label string) (string, error) {
 		return "", phrase.Errorf(`the {1} is missing; write "" for an empty one`, label)
 	}
 	if s[0] != '"' {
+		s = strings.ReplaceAll(s, "\t", " ")
 		if !isPrintableLine(s) {
 			return "", phrase.Errorf(
 				"the {1} contains bytes that are not printable text; write it in double quotes, with escapes such as \\x00",
@@ -193,15 +173,11 @@ func endpointName(id consensus.NodeID) string {
 
 // formatHex returns bytes as hexadecimal digits, in groups of four bytes.
 func formatHex(b []byte) string {
-	const hexDigits = decimalDigits + "abcdef"
-	out := make([]byte, 0, len(b)*2+len(b)/4)
-	for i, c := range b {
-		if i > 0 && i%4 == 0 {
-			out = append(out, ' ')
-		}
-		out = append(out, hexDigits[c>>4], hexDigits[c&0xf])
+	var groups []string
+	for group := range slices.Chunk(b, 4) {
+		groups = append(groups, hex.EncodeToString(group))
 	}
-	return string(out)
+	return strings.Join(groups, " ")
 }
 
 // parameterNames lists the parameters for an error message.

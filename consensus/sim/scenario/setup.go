@@ -2,10 +2,10 @@ package scenario
 
 import (
 	"cmp"
+	"encoding/hex"
 	"errors"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -48,7 +48,13 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		count, err = parseCount(s.next(), word, 0, consensus.ClientsMax)
 		setup.Clients = int(count)
 	case "names":
-		setup.ClientNames = strings.Split(s.takeRest(), " ")
+		if p.isHandwritten && strings.ContainsAny(s.rest, ",;，；、\u3000"+noBreakSpace+CurlyQuotes) {
+			return errors.New("separate names with plain spaces, without commas or quotation marks: names Alice Bob")
+		}
+		setup.ClientNames = []string{s.next()}
+		for s.rest != "" {
+			setup.ClientNames = append(setup.ClientNames, s.next())
+		}
 		err = setup.checkClientNames()
 	case "seed":
 		setup.Seed, err = parseCount(s.next(), word, 0, math.MaxUint64)
@@ -118,13 +124,11 @@ func parseHex(s *scanner) (data []byte, err error) {
 		if len(digits) == 0 || len(digits)%2 != 0 {
 			return nil, errors.New("write bytes as pairs of hexadecimal digits: stored n1 0a1b2c3d")
 		}
-		for i := 0; i < len(digits); i += 2 {
-			b, err := strconv.ParseUint(digits[i:i+2], 16, 8)
-			if err != nil {
-				return nil, phrase.Errorf("{1} is not a pair of hexadecimal digits", quote(digits[i:i+2]))
-			}
-			data = append(data, byte(b))
+		decoded, err := hex.DecodeString(digits)
+		if err != nil {
+			return nil, phrase.Errorf("{1} is not a pair of hexadecimal digits", quote(digits[2*len(decoded):][:2]))
 		}
+		data = append(data, decoded...)
 		if s.rest == "" {
 			return data, nil
 		}

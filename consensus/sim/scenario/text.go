@@ -138,7 +138,7 @@ func (p *parser) parseLines(text string) error {
 		}
 	}
 
-	for line := range strings.Lines(TrimByteOrderMark(text)) {
+	for _, line := range Lines(TrimByteOrderMark(text)) {
 		p.lineNumber++
 		line = trimLine(line)
 		if line == "" || line[0] == '#' {
@@ -149,10 +149,7 @@ func (p *parser) parseLines(text string) error {
 			if e, ok := err.(*Error); ok { // the error already names its line
 				return e
 			}
-			if strings.Contains(line, noBreakSpace) { // the line may look valid
-				err = phrase.Errorf("{1} (this line contains a no-break space; try a plain one)", err)
-			}
-			return &Error{Line: p.lineNumber, Text: clip(line), Why: phrase.Of(err)}
+			return &Error{Line: p.lineNumber, Text: clip(line), Why: phrase.Of(ExplainTyping(line, err))}
 		}
 	}
 
@@ -163,7 +160,7 @@ func (p *parser) parseLines(text string) error {
 // lines begin, because the first may have a typo, or the epochs of a recording.
 func LooksLikeScript(text string) bool {
 	unknownLines := 0
-	for line := range strings.Lines(TrimByteOrderMark(text)) {
+	for _, line := range Lines(TrimByteOrderMark(text)) {
 		s := scanner{rest: trimLine(line)}
 		word := s.next()
 		if word == "" || word[0] == '#' {
@@ -344,7 +341,7 @@ const defaultEngine = "raft"
 // AlgorithmOf returns the engine that a script is for, without reading the rest of the script. For a plugin, the
 // result also has the digest of its file, in the form that PluginAlgorithm returns.
 func AlgorithmOf(text string) string {
-	for line := range strings.Lines(TrimByteOrderMark(text)) {
+	for _, line := range Lines(TrimByteOrderMark(text)) {
 		s := scanner{rest: trimLine(line)}
 		switch s.next() {
 		case "engine":

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/consensus/sim/scenario"
 	"parley/web/lesson"
 	"parley/web/texts"
 )
@@ -37,8 +38,13 @@ var (
 	noteNames = []string{"words", "advice", "seen", "simplified", "order", "step", "outcome"}
 )
 
-// partPrefix begins the line before each part of a file.
-const partPrefix = "=== "
+// partMark is the first word of the line before each part of a file.
+const partMark = "==="
+
+const partPrefix = partMark + " "
+
+// partsMax bounds the parts of a file, because the padding can make each as long as the file.
+const partsMax = 50
 
 // question returns nil if there is no such page.
 func (c *Content) question(name string) *Question {
@@ -88,20 +94,29 @@ func parseQuestion(name, text string) *Question {
 		Name: name, Parts: lesson.Files{}, firstLineByPart: map[string]int{},
 		changesByPart: map[string][]string{}, notesByLanguage: map[string]map[string][]string{},
 	}
-	part := ""
-	for i, line := range strings.Split(text, "\n") {
+	part, partCount := "", 0
+	linesByPart := map[string][]string{}
+	for i, line := range scenario.Lines(text) {
 		line = strings.TrimSpace(line)
 		lineNumber := i + 1
-		switch nextPart, beginsPart := strings.CutPrefix(line, partPrefix); {
-		case beginsPart:
+		switch mark, nextPart := scenario.CutWord(line); {
+		case mark == partMark && nextPart != "":
+			if partCount++; partCount > partsMax {
+				q.addDiagnostic(lineNumber, "a page can have at most "+strconv.Itoa(partsMax)+" parts")
+				return q
+			}
 			part = nextPart
-			q.Parts[part] = strings.Repeat("\n", lineNumber)
+			linesByPart[part] = nil
 			q.firstLineByPart[part] = lineNumber
 		case part == "":
 			q.readHeaderLine(lineNumber, line)
 		default:
-			q.readPartLine(part, line)
+			linesByPart[part] = append(linesByPart[part], q.readPartLine(part, line))
 		}
+	}
+
+	for part, lines := range linesByPart {
+		q.Parts[part] = strings.Repeat("\n", q.firstLineByPart[part]) + strings.Join(lines, "\n") + "\n"
 	}
 	q.deriveVariants()
 	return q
@@ -132,13 +147,14 @@ func (q *Question) readHeaderLine(lineNumber int, line string) {
 	}
 }
 
-// readPartLine adds a line to its part. A note is stored separately, and leaves an empty line in the part.
-func (q *Question) readPartLine(part, line string) {
-	if name, text, _ := strings.Cut(line, ": "); slices.Contains(noteNames, name) {
-		q.addNote(part, name, text)
-		line = ""
+// readPartLine returns what a line adds to its part. A note is stored separately, and leaves an empty line in the part.
+func (q *Question) readPartLine(part, line string) string {
+	word, text := scenario.CutWord(line)
+	if name, hasColon := strings.CutSuffix(word, ":"); hasColon && text != "" && slices.Contains(noteNames, name) {
+		q.addNote(part, name, strings.ReplaceAll(text, "\t", " "))
+		return ""
 	}
-	q.Parts[part] += line + "\n"
+	return line
 }
 
 // notes returns the notes in a language, by name. A note whose translation lacks lines is in English.

@@ -18,9 +18,16 @@ const firstScriptPart = "run.txt"
 func (q *Question) deriveVariants() {
 	for _, part := range slices.Sorted(maps.Keys(q.Parts)) {
 		changes := statementsOf(q.Parts[part])
-		isVariant := len(changes) > 0 && (strings.HasPrefix(changes[0], "+ ") || strings.HasPrefix(changes[0], "- "))
-		if !isVariant {
+		if len(changes) == 0 {
 			continue
+		}
+		if sign, line := scenario.CutWord(changes[0]); line == "" || sign != "+" && sign != "-" {
+			continue
+		}
+
+		for i, change := range changes {
+			sign, line := scenario.CutWord(change)
+			changes[i] = sign + " " + line
 		}
 		q.Parts[part] = q.applyChanges(part, changes)
 		q.changesByPart[part] = changes
@@ -29,19 +36,33 @@ func (q *Question) deriveVariants() {
 
 // applyChanges returns the first script with the changes that a part lists. It records invalid changes as mistakes.
 func (q *Question) applyChanges(part string, changes []string) string {
-	script := statementsOf(q.Parts[firstScriptPart])
+	var script []string
+	indexesByWords := map[string][]int{} // A line is removed by its words, whatever the spaces between them.
+	wordsOf := func(line string) string { return strings.Join(strings.Fields(line), " ") }
+	add := func(line string) {
+		words := wordsOf(line)
+		indexesByWords[words] = append(indexesByWords[words], len(script))
+		script = append(script, line)
+	}
+	for _, line := range statementsOf(q.Parts[firstScriptPart]) {
+		add(line)
+	}
+
 	for _, change := range changes {
 		sign, line, _ := strings.Cut(change, " ")
-		switch i := slices.Index(script, line); {
+		switch indexes := indexesByWords[wordsOf(line)]; {
 		case sign == "+":
-			script = append(script, line)
-		case sign == "-" && i >= 0:
-			script = slices.Delete(script, i, i+1)
+			add(line)
+		case sign == "-" && len(indexes) > 0:
+			script[indexes[0]] = ""
+			indexesByWords[wordsOf(line)] = indexes[1:]
 		default:
 			q.addDiagnostic(q.firstLineByPart[part],
 				`"`+change+`" neither adds a line nor removes one that `+firstScriptPart+" has")
 		}
 	}
+
+	script = slices.DeleteFunc(script, func(line string) bool { return line == "" })
 	slices.SortStableFunc(script, func(a, b string) int { return cmp.Compare(timeOf(a), timeOf(b)) })
 	return strings.Join(script, "\n") + "\n"
 }
