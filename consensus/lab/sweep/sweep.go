@@ -92,7 +92,7 @@ func Parse(text string) (*Sweep, error) {
 
 	s := &Sweep{Seeds: defaultSeeds, Plot: Plots[0], knownNames: catalog.Known()}
 	s.Axes[0].Values, s.Axes[1].Values = []string{""}, []string{""}
-	for _, line := range scenario.Lines(scenario.TrimByteOrderMark(text)) {
+	for _, line := range scenario.Lines(text) {
 		s.lines = append(s.lines, strings.Join(strings.Fields(line), " "))
 		if err := s.parseSharedLine(s.lines[len(s.lines)-1]); err != nil {
 			return nil, s.errorAt(len(s.lines), err)

@@ -328,7 +328,7 @@ func TestAMalformedLineIsExplained(t *testing.T) {
 		"a lowercase name":                  {"vary B: 1", "vary : 1", "let b 1"},
 		"the plots are":                     {"plot pie", "plot bars linear"},
 		"missing closing bracket":           {"latency {1ms"},
-		"seeds must be 1 to 2000000":               {"seeds 2000001"},
+		"seeds must be 1 to 2000000":        {"seeds 2000001"},
 		"starts after the run":              {"for 1s\nmeasure commit from 1s"},
 	} {
 		for _, line := range lines {

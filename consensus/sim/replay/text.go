@@ -71,7 +71,7 @@ func readText(text string, parseScript func(string) (scenario.Script, error)) (r
 		}
 	}
 	var reader textReader
-	script, err := reader.readLines(scenario.TrimByteOrderMark(text))
+	script, err := reader.readLines(text)
 	if err != nil {
 		return Recording{}, true, err
 	}

@@ -138,7 +138,7 @@ func (p *parser) parseLines(text string) error {
 		}
 	}
 
-	for _, line := range Lines(TrimByteOrderMark(text)) {
+	for _, line := range Lines(text) {
 		p.lineNumber++
 		line = trimLine(line)
 		if line == "" || line[0] == '#' {
@@ -160,7 +160,7 @@ func (p *parser) parseLines(text string) error {
 // lines begin, because the first may have a typo, or the epochs of a recording.
 func LooksLikeScript(text string) bool {
 	unknownLines := 0
-	for _, line := range Lines(TrimByteOrderMark(text)) {
+	for _, line := range Lines(text) {
 		s := scanner{rest: trimLine(line)}
 		word := s.next()
 		if word == "" || word[0] == '#' {
@@ -174,22 +174,6 @@ func LooksLikeScript(text string) bool {
 		}
 	}
 	return unknownLines == 0
-}
-
-// TrimByteOrderMark removes the mark that some editors put at the beginning of a file.
-func TrimByteOrderMark(text string) string { return strings.TrimPrefix(text, "\ufeff") }
-
-// CheckEncoding returns an error with advice if a file's text has the byte order mark of UTF-16, as the output of Windows
-// PowerShell does. A browser that has read the file as UTF-8 may have replaced both bytes of the mark.
-func CheckEncoding(text string) error {
-	for _, mark := range []string{"\xff\xfe", "\xfe\xff", "\ufffd\ufffd"} {
-		// Binary files can begin with invalid bytes too. A script begins with an ASCII character, which has a zero byte.
-		rest, hasMark := strings.CutPrefix(text, mark)
-		if hasMark && len(rest) >= 2 && (rest[0] == 0 || rest[1] == 0) {
-			return phrase.Errorf("the file is encoded as UTF-16; save it as UTF-8")
-		}
-	}
-	return nil
 }
 
 // parser reads a script line by line.
@@ -341,7 +325,7 @@ const defaultEngine = "raft"
 // AlgorithmOf returns the engine that a script is for, without reading the rest of the script. For a plugin, the
 // result also has the digest of its file, in the form that PluginAlgorithm returns.
 func AlgorithmOf(text string) string {
-	for _, line := range Lines(TrimByteOrderMark(text)) {
+	for _, line := range Lines(text) {
 		s := scanner{rest: trimLine(line)}
 		switch s.next() {
 		case "engine":

@@ -21,16 +21,16 @@ import (
 
 func TestLooksLikeScript(t *testing.T) {
 	for text, want := range map[string]bool{
-		"\ufeff# {12:00:00}\n\nnodes 3\r\n": true,
-		"# only a comment\n":                true,
-		"nods 3\nat 1s crash n1\n":          true,
-		"crash n1":                          true,
-		"latency 5ms":                       true,
-		"epoch 1 world 1\nengine raft\n":    true,
-		"hello\n":                           false,
-		"a won\nb lost\nat last, c won\n":   false,
-		`{"node":"a"}`:                      false,
-		"\x1f\x8b\x08":                      false,
+		"# {12:00:00}\n\nnodes 3\r\n":     true,
+		"# only a comment\n":              true,
+		"nods 3\nat 1s crash n1\n":        true,
+		"crash n1":                        true,
+		"latency 5ms":                     true,
+		"epoch 1 world 1\nengine raft\n":  true,
+		"hello\n":                         false,
+		"a won\nb lost\nat last, c won\n": false,
+		`{"node":"a"}`:                    false,
+		"\x1f\x8b\x08":                    false,
 	} {
 		if got := scenario.LooksLikeScript(text); got != want {
 			t.Errorf("%q: got %t", text, got)
@@ -189,7 +189,7 @@ func TestEmptyScriptIsTheDefaults(t *testing.T) {
 }
 
 func TestCanonicalForm(t *testing.T) {
-	const text = "\ufeffseed 18446744073709551615\n  title   Two  leaders? \n\tnodes 3\ndisk n3 3s loss 0.5% jitter n1 > n2 0  latency 1500us\n" +
+	const text = "seed 18446744073709551615\n  title   Two  leaders? \n\tnodes 3\ndisk n3 3s loss 0.5% jitter n1 > n2 0  latency 1500us\n" +
 		"option b 1\noption a 50ms\noff raft.vote-once\nstored n2 00FF10a0b1\nstored n2 7\x31\nfor 90s\n\n" +
 		"at 0 crash N3\nat 1.2034567s request c1 via n2: set x  3\nat 1.2034567s request C1: \"\\x00\"\n" +
 		"at 2000ms partition n3 n1 | n2\nat 2s clock n1 offset -5ms drift -200ppm\nat 2s timeout n1 1\nat 2s mark  A  caption: \nat 2s timeout n1 2\nat 3s mark \"\"\nat 3s mark end\n"

@@ -41,8 +41,6 @@ var (
 // partMark is the first word of the line before each part of a file.
 const partMark = "==="
 
-const partPrefix = partMark + " "
-
 // partsMax bounds the parts of a file, because the padding can make each as long as the file.
 const partsMax = 50
 
