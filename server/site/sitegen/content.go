@@ -77,7 +77,7 @@ func (c *Content) ChangedSince(old *Content) *Content {
 }
 
 // lessonHeading matches a line such as "lesson 4 raft", and captures what precedes the part of the course.
-var lessonHeading = regexp.MustCompile(`(?m)^([ \t]*lesson +(?:\d+ +)?)\w+`)
+var lessonHeading = regexp.MustCompile(`((?:^|[\r\n])[\t\pZ]*lesson[\t\pZ]+(?:\d+[\t\pZ]+)?)\w+`)
 
 // Add adds an author's lessons and questions to published content. From then on, their questions may refer to those of c,
 // and Build leaves out the pages of all other lessons and questions, which the site already has. New lessons move to

@@ -293,6 +293,9 @@ const lineOfError = 0
 // parseScript parses a script, and records its mistake if it has one. The mistake is reported at the given line of file.
 func (c *checker) parseScript(file, text string, line int) (scenario.Script, bool) {
 	script, err := scenario.ParseFor(text, catalog.Known())
+	if err == nil {
+		err = scenario.CheckHandwritten(text, catalog.Known())
+	}
 	var problem *scenario.Error
 	if errors.As(err, &problem) {
 		withoutLine := *problem

@@ -80,6 +80,7 @@ func TestLessonMistakes(t *testing.T) {
 		{"== vote\n# T\n", "", "a/en.txt: the section of the step vote is missing"},
 		{"- n1: N1\n> No.\n", "", "a/en.txt:8: the answer n1 needs its text"},
 		{"= {node}", "{node}", "a/en.txt:17: a task needs a hint"},
+		{"clients 1\n", "clients 2\nnames Ann, Bo\n", "a/run.txt:3: "},
 		{"lesson 1 raft", "lesson 100 raft", "a/lesson.txt:1: write a number from 1 to 99"},
 		{"lesson 1 raft", "lesson 99 chess", "a/lesson.txt:1: write the part"},
 		{"decide vote", "decide start", "a/lesson.txt:7: there is already a step start"},
