@@ -16,7 +16,7 @@ import (
 
 // The kinds of files that a FILE on the command line can be, apart from article.PageFile.
 var (
-	scriptFile  = textfile.Kind{Name: "a script, a recording or an experiment", BytesMax: replay.TextMax}
+	scriptFile  = textfile.Kind{Name: "a script is 1 MiB, for an experiment 16 KiB, and for a recording", BytesMax: replay.TextMax}
 	journalFile = textfile.Kind{Name: "a journal", BytesMax: journal.SizeMax}
 )
 

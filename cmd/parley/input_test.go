@@ -10,6 +10,8 @@ import (
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
+
+	"parley/consensus/sim/replay"
 )
 
 // A sample is a folder with one kind of file, and a command that reads it. The file has a letter that is not ASCII.
@@ -98,7 +100,7 @@ func TestALargeFileIsRefusedWithItsLimit(t *testing.T) {
 
 func TestOtherFilesHideNoMistakeOfALesson(t *testing.T) {
 	dir := ownLesson(t, "mine")
-	writeFiles(t, dir, map[string]string{"README.md": "# Mine\n", "old.txt": "caf\xe9", "mine/draft.txt": "caf\xe9", "big.txt": ""})
+	writeFiles(t, dir, map[string]string{"README.md": "# Mine\n", "old.txt": "caf\xe9", "mine/leader.txt": "caf\xe9", "big.txt": ""})
 	if err := os.Truncate(filepath.Join(dir, "big.txt"), 600<<20); err != nil {
 		t.Fatal(err)
 	}
@@ -132,4 +134,10 @@ func TestManyMistakesAreCounted(t *testing.T) {
 	if lines := strings.Count(r.stdout, "\n"); lines > 2*mistakesPerFileMax+10 {
 		t.Errorf("%d lines were printed", lines)
 	}
+}
+
+func TestAnExperimentRefusesACommaAfterAName(t *testing.T) {
+	const experiment = "seeds 1\nmeasure leaderless\nclients 2\nnames Ann, Bo\nfor 1s\n"
+	parley(experiment, "sweep", "-").mustMatch(t, statusUsage, "standard input:4: .*without commas")
+	parley("", "sweep", "#"+replay.TextCode(experiment)).mustMatch(t, statusOK, "without a leader")
 }

@@ -15,6 +15,7 @@ import (
 
 	"parley/consensus/lab/sweep"
 	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/picture/plot"
 	"parley/web/texts"
 )
@@ -96,7 +97,17 @@ func (inv *invocation) readSweep(ctx context.Context, arg string) (name, text st
 		text, err = replay.ReadTextCode(code)
 		return "the link", text, err
 	}
-	return inv.readFile(ctx, arg)
+
+	if name, text, err = inv.readFile(ctx, arg); err != nil {
+		return name, "", err
+	}
+	for i, line := range scenario.Lines(text) { // a link keeps the names that it was made with
+		word, list := scenario.CutWord(scenario.PlainSpaces(line))
+		if err := scenario.CheckTypedNames(list); err != nil && word == "names" {
+			return name, "", wrongInput(&scriptError{name, &scenario.Error{Line: i + 1, Text: line, Why: err.Error()}})
+		}
+	}
+	return name, text, nil
 }
 
 // runSweep does all runs of a sweep, on all cores.

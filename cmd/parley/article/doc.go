@@ -7,6 +7,7 @@
 //	address.go     reads the addresses of runs and lessons
 //	load.go        reads files and web pages, with limits on size and time
 //	check.go       finds the mistakes of a page
+//	exported.go    reads the run and the look of an exported page
 //	figurepage.go  checks an exported page and its program
 //	captions.go    finds captions that readers never see
 //	sites.go       finds figures that the page's script cannot play

@@ -48,8 +48,8 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		count, err = parseCount(s.next(), word, 0, consensus.ClientsMax)
 		setup.Clients = int(count)
 	case "names":
-		if p.isHandwritten && strings.ContainsAny(s.rest, ",;，；、\u3000"+noBreakSpace+CurlyQuotes) {
-			return errors.New("separate names with plain spaces, without commas or quotation marks: names Alice Bob")
+		if err := CheckTypedNames(s.rest); err != nil && p.isHandwritten {
+			return err
 		}
 		setup.ClientNames = []string{s.next()}
 		for s.rest != "" {

@@ -3,6 +3,7 @@ package scenario
 // This file has what scripts, lessons, questions and experiments share: line ends, spaces, and slips in typing.
 
 import (
+	"errors"
 	"strings"
 	"unicode"
 
@@ -51,6 +52,14 @@ func replaceNoBreakSpaces(line string) string {
 
 // CurlyQuotes are what word processors make of the quotation mark.
 const CurlyQuotes = "“”„«»"
+
+// CheckTypedNames returns an error if the list in a line "names" has punctuation that would become part of a name.
+func CheckTypedNames(list string) error {
+	if strings.ContainsAny(list, ",;，；、\u3000"+noBreakSpace+CurlyQuotes) {
+		return errors.New("separate names with plain spaces, without commas or quotation marks: names Alice Bob")
+	}
+	return nil
+}
 
 // CommaInNumber returns the index of the first comma between two digits, or -1.
 func CommaInNumber(text string) int {

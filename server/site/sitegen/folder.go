@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/consensus/sim/scenario"
 	"parley/internal/stray"
 	"parley/internal/textfile"
 	"parley/web/lesson"
@@ -92,8 +93,10 @@ func (c *Content) readLesson(dir fs.FS, folder, rootName string) (paths []string
 
 	read(lesson.StepsFile)
 	isNamed := map[string]bool{"run": true} // the steps name their other runs
-	for word := range strings.FieldsSeq(files[lesson.StepsFile]) {
-		isNamed[strings.TrimSuffix(word, ".txt")] = true
+	for _, line := range scenario.Lines(files[lesson.StepsFile]) {
+		if word, rest := scenario.CutWord(scenario.PlainSpaces(line)); word == "run" {
+			isNamed[strings.TrimSuffix(rest, ".txt")] = true
+		}
 	}
 
 	entries, _ := fs.ReadDir(stray.Hide(dir), folder) // the caller has listed it

@@ -4,7 +4,8 @@
 // The results of experiments are committed, and a test compares them with fresh runs. So the build runs no sweep, and a
 // reader loads a program only to change or repeat one.
 //
-//	content.go      reads and checks a folder of content
+//	content.go      holds and checks the content
+//	folder.go       reads a folder of lessons and questions
 //	translation.go  what is not translated yet
 //	pages.go        what all pages share: addresses, texts, and templates/base.html
 //	header.go       the header of every page, including the playground

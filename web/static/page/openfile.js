@@ -35,11 +35,15 @@ async function contentOf(file) {
 
     const isHTML = isPage(file.name, beginning);
     const limit = isHTML ? pageMax : textMax;
-    if (file.size > limit) {
-        return ["large", file.name, limit, beginning];
+    const tooLarge = ["large", file.name, limit, beginning];
+    if (file.size > 2 * limit + 2) {
+        return tooLarge; // even as UTF-16 with its mark
     }
 
     const text = await readText(file);
+    if (text.length > limit) {
+        return tooLarge;
+    }
     if (!(await isValidText(file, text))) {
         return ["not text", file.name];
     }
