@@ -61,7 +61,8 @@ func TestAnOwnerGetsTheAnswersGivenWhileAway(t *testing.T) {
 
 	var answered []uint32
 	for range 40 {
-		if l.until(Second); fay.openQuestion(frame.QuestionWhoLeads, 0).Open {
+		l.until(Second)
+		if fay.openQuestion(frame.QuestionWhoLeads, 0).Open {
 			answered = append(answered, fay.openQuestion(frame.QuestionWhoLeads, 0).Number)
 			fay.choose(answered[len(answered)-1], 1)
 		}
@@ -223,10 +224,12 @@ func TestAStudentWhoMissedAQuestionHasTheTimeThatTheirPhoneShows(t *testing.T) {
 	if left := shownEnd - l.now; left < 5*Second || left > excusedWait || gil.asked.MillisLeft < 15_000 {
 		t.Fatalf("she sees %+v, and he sees %+v", fay.asked, gil.asked)
 	}
-	if l.until(shownEnd - l.now - Millisecond); !l.room.questions.list[0].Open {
+	l.until(shownEnd - l.now - Millisecond)
+	if !l.room.questions.list[0].Open {
 		t.Error("the question has closed before her countdown has ended")
 	}
-	if l.until(Second / 2); l.room.questions.list[0].Open {
+	l.until(Second / 2)
+	if l.room.questions.list[0].Open {
 		t.Error("the question is open after her countdown has ended")
 	}
 
@@ -234,7 +237,8 @@ func TestAStudentWhoMissedAQuestionHasTheTimeThatTheirPhoneShows(t *testing.T) {
 	gil.choose(l.pose(ada, 3), 1)
 	l.until(4 * Second)
 	fay.choose(3, 2)
-	if l.pose(ada, 4); fay.asked.MillisLeft < 19_000 || len(fay.refused) > 0 {
+	l.pose(ada, 4)
+	if fay.asked.MillisLeft < 19_000 || len(fay.refused) > 0 {
 		t.Errorf("she sees %+v after the refusals %q", fay.asked, fay.refused)
 	}
 }

@@ -22,6 +22,7 @@
 //	marker.go    captions
 //	epoch.go     the epochs of a run, as scripts name them
 //	validate.go  what is allowed: in general (Validate), and for one algorithm (ValidateFor)
+//	typing.go    line ends, spaces and slips, as all typed formats read them
 //	typo.go      suggestions for misspelled words
 //	value.go     times, shares, rates and numbers as text
 //	scanner.go   words, quoted texts, and names of nodes

@@ -4,6 +4,7 @@
 //	surfaces_js.go   the surfaces on which package scene draws the animations
 //	popover_js.go    the position of the popover, and the focus of dialogs
 //	scroll_js.go     scrolls changed content into view
+//	clicks_js.go     double clicks
 //	keys_js.go       the keyboard
 //	worker_js.go     the Web Workers that run Worlds
 //	storage_js.go    the storage that survives a reload

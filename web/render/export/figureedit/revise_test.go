@@ -102,7 +102,8 @@ func TestAMomentGetsOneCaption(t *testing.T) {
 	if len(d.captions) != 1 || d.FocusFieldID() != captionID(0) {
 		t.Errorf("the captions are %v, and %q has the focus", d.captions, d.FocusFieldID())
 	}
-	if d.HandleCommand("from", "36405001"); !d.isCaptionShown(0) {
+	d.HandleCommand("from", "36405001")
+	if !d.isCaptionShown(0) {
 		t.Errorf("a figure that starts at the caption starts at %s", d.look.T)
 	}
 
@@ -173,7 +174,8 @@ func TestEachPartThatIsOfferedChangesTheSVG(t *testing.T) {
 		d.HandleCommand("format", "svg")
 		for _, box := range regexp.MustCompile(`data-do="(part \w+)">`).FindAllStringSubmatch(d.Form(), -1) {
 			before := d.File
-			if d.HandleCommand(box[1], "yes"); bytes.Equal(d.File, before) {
+			d.HandleCommand(box[1], "yes")
+			if bytes.Equal(d.File, before) {
 				t.Errorf("beginning with %s, %s changes nothing", first, box[1])
 			}
 			if err := xml.Unmarshal(d.File, new(struct{})); err != nil {
