@@ -48,5 +48,3 @@ require (
 	github.com/vugu/xxhash v0.0.0-20191111030615-ed24d0179019 // indirect
 	golang.org/x/sys v0.51.0 // indirect
 )
-
-replace github.com/vugu/vjson => ./web/internal/vjson
