@@ -1,8 +1,8 @@
 version: 2
 updates:
-  # An update can change licenses.txt and examples/go.mod; see CONTRIBUTING.md.
+  # An update can change licenses.txt and examples/bench/go.mod; see CONTRIBUTING.md.
   - package-ecosystem: gomod
-    directories: [/, /examples, /realsystems]
+    directories: [/, /examples/bench, /realsystems]
     schedule:
       interval: monthly
     groups:

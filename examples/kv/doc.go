@@ -1,7 +1,7 @@
 // Kv is a replicated key-value store. It runs the playground's Raft or Multi-Paxos engine,
 // unchanged, with real timers, files and sockets. From the root of the repository,
 //
-//	go -C examples run ./kv                # or add -engine paxos
+//	go run ./examples/kv                   # or add -engine paxos
 //
 // starts three processes on loopback and prints what to try. Any node accepts any request:
 //

@@ -79,7 +79,7 @@ func TestTheExtendedTierMissesNothing(t *testing.T) {
 		function, isFunction := decl.(*ast.FuncDecl)
 		switch {
 		case within(pkg, racePackages):
-		case within(pkg, []string{"examples/...", "realsystems/..."}):
+		case within(pkg, []string{"examples/bench/...", "realsystems/..."}):
 			t.Errorf("%v: make test-extended does not test this module; use tier.Soak or tier.Real", at)
 		case !isFunction || !selected.MatchString(function.Name.Name):
 			t.Errorf("%v: CI would never run this in full; use tier.Sample and tier.Extended only in the body of a test "+

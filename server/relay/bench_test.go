@@ -122,7 +122,7 @@ func conduct(b *testing.B, tab *bot.Bot, verb frame.Verb) {
 // makes every figure worse, and none better. The others are in a module of their own.
 func BenchmarkFanOut(b *testing.B) {
 	others := filepath.Join(b.TempDir(), "relays")
-	if out, err := exec.Command("go", "build", "-C", "../../examples", "-o", others, "./bench/websockets").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-C", "../../examples/bench", "-o", others, "./websockets").CombinedOutput(); err != nil {
 		b.Fatalf("build the other relays: %v\n%s", err, out)
 	}
 	for _, conns := range []int{2, 50, 500} {

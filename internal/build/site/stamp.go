@@ -20,7 +20,7 @@ var siteVariables = []string{"PLAIN", "SOURCE_URL", "TRIM"}
 
 // ignoredPaths hold what builds and servers write into the source tree. Every other file that digestTree sees
 // counts as an input: pages can quote any of them, and a stale site is worse than a slow build.
-var ignoredPaths = []string{"bin", "build", "parley-data", "examples/raft-rust/target", defaultOutDir}
+var ignoredPaths = []string{"bin", "build", "parley-data", "kv-data", "examples/raft-rust/target", defaultOutDir}
 
 // A stamp records the digests of the inputs and the output of the last build.
 type stamp struct {

@@ -1,11 +1,10 @@
-// The examples and benchmarks that use other people's libraries. They are in a module of their own, so that
+// The benchmarks that use other people's libraries. They are in a module of their own, so that
 // the go.mod of Parley lists only what Parley needs.
-module parley/examples
+module parley/examples/bench
 
 go 1.26.0
 
 require (
-	github.com/anishathalye/porcupine v1.3.1
 	github.com/gorilla/websocket v1.5.3
 	github.com/lxzan/gws v1.8.9
 	go.etcd.io/raft/v3 v3.7.0
@@ -18,4 +17,4 @@ require (
 	parley v0.0.0
 )
 
-replace parley => ..
+replace parley => ../..
