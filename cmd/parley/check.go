@@ -19,6 +19,7 @@ import (
 	"parley/internal/stray"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
+	"parley/server/site"
 	"parley/server/site/dist"
 	"parley/server/site/sitegen"
 	"parley/web/render/export/snippet"
@@ -253,10 +254,20 @@ func (o *checkOptions) newChecker(ctx context.Context, transcript io.Writer) *ar
 	if o.posterDir != "" {
 		c.OnFigure = func(page, id string, run *article.Run) error { return o.writePosters(ctx, page, id, run) }
 	}
-	if pages, err := dist.Site(); err == nil {
-		c.HasLesson = func(name string) bool { return pages.File("learn/"+name+".html") != nil }
-	}
+	c.CheckLesson = checkLessonExists
 	return c
+}
+
+// checkLessonExists returns an error unless the site has a lesson. Only this check needs the site, which may have to be built.
+func checkLessonExists(name string) error {
+	pages, err := dist.Site()
+	switch {
+	case errors.Is(err, site.ErrNotBuilt):
+		return nil
+	case err == nil && pages.File("learn/"+name+".html") == nil:
+		return fmt.Errorf("unknown lesson %q", name)
+	}
+	return err
 }
 
 // writePosters writes the pictures of a figure, as SVG and as PNG.

@@ -87,9 +87,15 @@ func Serve(t testing.TB) *Server {
 // serve starts the program on a free loopback port, with a data folder.
 func serve(t testing.TB, data string, flags ...string) *Server {
 	t.Helper()
-	program := binary(t)
+	return serveWith(t, binary(t), nil, data, flags...)
+}
+
+// serveWith is like serve, for a given program with more variables in its environment.
+func serveWith(t testing.TB, program string, environment []string, data string, flags ...string) *Server {
+	t.Helper()
 	s := &Server{exited: make(chan error, 1), stderr: new(logBuffer)}
 	s.cmd = exec.Command(program, append([]string{"serve", "-addr", "127.0.0.1:0", "-data", data}, flags...)...)
+	s.cmd.Env = append(os.Environ(), environment...)
 	s.cmd.Stderr = s.stderr
 	stdout, err := s.cmd.StdoutPipe()
 	if err != nil {

@@ -208,7 +208,13 @@ func TestWhatPagesMaySayAboutRuns(t *testing.T) {
 	one := recorded(t, run, func(*scenario.Script) {})
 	other := recorded(t, "nodes 3\nfor 2s\n", func(*scenario.Script) {})
 	figure := func(attributes string) string { return "<parley-play " + attributes + "></parley-play>\n" }
-	checker := Checker{HasLesson: func(name string) bool { return name == "stop" }} // it remembers the runs of earlier pages
+	checkLesson := func(name string) error {
+		if name != "stop" {
+			return fmt.Errorf("unknown lesson %q", name)
+		}
+		return nil
+	}
+	checker := Checker{CheckLesson: checkLesson} // it remembers the runs of earlier pages
 	for _, c := range [][2]string{
 		{figure(`src="` + one + `" until="1s"`), ""},
 		{figure(`src="https://parley.example/experiments/figure.html#` + replay.TextCode("measure commit") + `"`), ""},

@@ -30,7 +30,7 @@ type Checker struct {
 	DefaultSite string                                // used for pages that name no site
 	Captions    io.Writer                             // receives the caption of the moment that each Goto names; may be nil
 	Warnings    io.Writer                             // receives a line for each warning, such as a hidden caption; may be nil
-	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
+	CheckLesson func(name string) error               // fails for an unknown lesson; may be nil: then lessons are not checked
 	OnFigure    func(page, id string, run *Run) error // called for each figure of a page; may be nil
 
 	runCache     map[string]*Run  // by the code of the recording, or the name of the scenario
@@ -225,10 +225,10 @@ func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*
 
 func (c *Checker) checkLessonExists(nameAndStep string) error {
 	name, _, _ := strings.Cut(nameAndStep, "/")
-	if c.HasLesson != nil && !c.HasLesson(name) {
-		return fmt.Errorf("unknown lesson %q", name)
+	if c.CheckLesson == nil {
+		return nil
 	}
-	return nil
+	return c.CheckLesson(name)
 }
 
 // checkSweepCode returns an error unless code is the encoded script of an experiment.
