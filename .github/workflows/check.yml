@@ -33,7 +33,7 @@ jobs:
           echo "key=$(go env GOVERSION)-$(date +%G-%V)" >>"$GITHUB_OUTPUT"
           echo "modules=$(go env GOMODCACHE)" >>"$GITHUB_OUTPUT"
           echo "builds=$(go env GOCACHE)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ${{ steps.go.outputs.modules }}

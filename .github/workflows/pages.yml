@@ -22,14 +22,14 @@ jobs:
           go-version: '1.26'
           check-latest: true
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: make need-font site SITE_FLAGS="-url $SITE_URL ${RELAY:+-relay $RELAY}"
         env:
           PARLEY_SUDO: 1
           SITE_URL: ${{ steps.pages.outputs.base_url }}
           SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}
           RELAY: ${{ vars.RELAY }}
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: build/public
   deploy:
@@ -44,4 +44,4 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
