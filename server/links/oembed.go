@@ -78,8 +78,16 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 
 	height := min(heightMax, poster.FigureHeight(&run.Script, look.WithScenarioView(&run).View, look.Mode == "play", width))
 	respond.AllowAnyOrigin(w.Header())
-	document := respond.MustJSON(embedded.toRichResponse(origin, run.Title, width, height))
-	return h.sendResponse(w, r, respond.JSON, document, "public, max-age=3600")
+	response := embedded.toRichResponse(origin, run.Title, width, height)
+	response.ThumbnailWidth, response.ThumbnailHeight = thumbnailSize(width, heightMax)
+	return h.sendResponse(w, r, respond.JSON, respond.MustJSON(response), "public, max-age=3600")
+}
+
+// thumbnailSize returns the size of a poster that is scaled down to fit, as section 2.3.4 requires. A poster is an SVG,
+// so one file serves for all sizes.
+func thumbnailSize(widthMax, heightMax int) (width, height int) {
+	width = min(widthMax, min(heightMax, poster.Height)*poster.Width/poster.Height)
+	return width, width * poster.Height / poster.Width
 }
 
 // boundedSize returns size, or the value of the named parameter if that is smaller. The error is a *respond.Refusal.
@@ -126,7 +134,7 @@ func (e *embedding) toRichResponse(origin, title string, width, height int) rich
 		Version: "1.0", Type: "rich", Title: title,
 		ProviderName: "Parley", ProviderURL: origin + "/", CacheAge: oembedCacheSeconds,
 		HTML: iframe, Width: width, Height: height,
-		ThumbnailURL: origin + e.thumbnailPath, ThumbnailWidth: poster.Width, ThumbnailHeight: poster.Height,
+		ThumbnailURL: origin + e.thumbnailPath,
 	}
 }
 

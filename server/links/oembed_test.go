@@ -52,3 +52,21 @@ func TestOEmbed(t *testing.T) {
 		}
 	}
 }
+
+func TestOEmbedThumbnailFits(t *testing.T) {
+	h := mounted(t, testConfig())
+	address := "/oembed?url=https://parley.example/s/" + keepRun(t, h, "run one")
+	for bounds, want := range map[string][2]int{
+		"":                            {640, 480},
+		"&maxwidth=900&maxheight=900": {640, 480},
+		"&maxwidth=300":               {300, 225},
+		"&maxheight=120":              {160, 120},
+		"&maxwidth=300&maxheight=200": {266, 199},
+	} {
+		var o richResponse
+		_, body := ask(h, "GET", address+bounds, "")
+		if err := json.Unmarshal([]byte(body), &o); err != nil || [2]int{o.ThumbnailWidth, o.ThumbnailHeight} != want {
+			t.Errorf("%q: the thumbnail is %d x %d (%v), want %v", bounds, o.ThumbnailWidth, o.ThumbnailHeight, err, want)
+		}
+	}
+}
