@@ -87,8 +87,10 @@ func newServeFlags(o *serveOptions) *pflag.FlagSet {
 // setOrigins reads the value of -origins.
 func (o *serveOptions) setOrigins(list string) (err error) {
 	o.Origins = room.SplitOrigins(list)
-	for _, origin := range o.Origins {
-		err = cmp.Or(err, checkOrigin(origin))
+	for i, origin := range o.Origins {
+		// An address bar shows an origin with a final slash, but the Origin header has none.
+		o.Origins[i] = cmp.Or(strings.TrimSuffix(origin, "/"), origin)
+		err = cmp.Or(err, checkOrigin(o.Origins[i]))
 	}
 	return err
 }

@@ -60,7 +60,7 @@ func TestEachFlagSetsItsOwnLimit(t *testing.T) {
 		}
 		*c.field = 0
 	}
-	err := flags.Parse(strings.Fields("--room-idle 1m --origins http://a,http://b"))
+	err := flags.Parse(strings.Fields("--room-idle 1m --origins http://a/,http://b"))
 	if got := fmt.Sprint(time.Duration(room.EmptyRetention), o.Origins); err != nil || got != "1m0s [http://a http://b]" {
 		t.Errorf("the flags set %s, %v", got, err)
 	}
