@@ -178,6 +178,7 @@ func (c *Config) openRooms(
 		Address: c.siteAddress(), Client: c.clientOf, CreateKey: c.CreateKey,
 		CreateLimit: &client.Limit{Burst: c.RelayLimits.RoomsPerClient, Every: 30 * time.Second},
 		GuessLimit:  &client.Limit{Burst: roomhttp.GuessBurst, Every: roomhttp.GuessInterval},
+		OnError:     func(err error) { log.Error("request failed", "error", err) },
 	}
 	h, err = roomhttp.New(httpConfig)
 	return rooms, h, err

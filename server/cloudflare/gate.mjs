@@ -4,6 +4,7 @@ import api from "./api/worker.mjs";
 import index from "./index.html";
 import embed from "./embed.html";
 import {cachedPicture, cachePicture} from "./pictures.mjs";
+import {callObject} from "./room.mjs";
 
 // waitMaxMs is how long a request waits for an instance. waitingMax requests may wait, and visitorWaitingMax of one visitor.
 const waitMaxMs = 25_000,
@@ -174,12 +175,13 @@ export function withOrigin(page, request, env) {
     return page.replaceAll(' content="/', ` content="${env.SITE_URL || new URL(request.url).origin}/`);
 }
 
-// withTimeout returns a namespace of Durable Objects whose requests fail after objectMaxMs.
+// withTimeout returns a namespace of Durable Objects whose requests are retried, and fail after objectMaxMs.
 function withTimeout(namespace) {
-    const fetchInTime = (id, request) => {
+    const fetchInTime = async (id, request) => {
+        const init = {method: request.method, body: request.body && (await request.arrayBuffer())};
         const {promise, resolve, reject} = Promise.withResolvers();
         const timer = setTimeout(() => reject(new Error("the Durable Object did not respond")), objectMaxMs);
-        namespace.get(id).fetch(request).then(resolve, reject);
+        callObject(namespace, id, request.url, init).then(resolve, reject);
         return promise.finally(() => clearTimeout(timer));
     };
     return {

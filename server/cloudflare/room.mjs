@@ -35,6 +35,35 @@ const partMax = 1 << 20;
 // codeCheckMs is how often the object of a short code checks whether its room still exists.
 const codeCheckMs = 24 * 3600 * 1000;
 
+// After a failure, a short code is registered again. The delay starts at codeRetryMinMs, and doubles up to codeRetryMaxMs.
+const codeRetryMinMs = 1000,
+    codeRetryMaxMs = 60_000;
+
+// A call to an object is tried attemptsMax times. The longest delay starts at backoffMs, and doubles.
+const attemptsMax = 3,
+    backoffMs = 100;
+
+/**
+ * callObject sends a request to an object, and retries it as Cloudflare's guide "Error handling" for Durable Objects
+ * says. An attempt that fails may have had its effect, so the request must be safe to repeat.
+ * @param {DurableObjectNamespace} namespace
+ * @param {DurableObjectId} id
+ * @param {Request | string} request
+ * @param {RequestInit} [init] its body must not be a stream
+ * @returns {Promise<Response>}
+ */
+export async function callObject(namespace, id, request, init) {
+    for (let attempt = 1; ; attempt++) {
+        try {
+            return await namespace.get(id).fetch(request, init); // a stub that has thrown may stay broken
+        } catch (err) {
+            if (!err.retryable || err.overloaded || attempt === attemptsMax) throw err;
+            console.warn(`retrying a call to a Durable Object: ${err}`);
+        }
+        await scheduler.wait(Math.random() * backoffMs * 2 ** (attempt - 1));
+    }
+}
+
 export class Room extends DurableObject {
     #go = null; // the instance of Go that has the room
     #handle = 0; // identifies the room in that instance
@@ -45,6 +74,8 @@ export class Room extends DurableObject {
     #timer; // the timer for the next tick
     #alarmAt = 0; // when the alarm is due; 0 if this instance has set none
     #nextRestAt = 0; // the earliest time at which the room may come to rest again
+    #registerAt = 0; // when #registerCode is due; a new instance cannot know whether the last call succeeded
+    #codeRetryMs = codeRetryMinMs; // the delay after its next failure
 
     constructor(ctx, env) {
         super(ctx, env);
@@ -124,7 +155,8 @@ export class Room extends DurableObject {
     }
 
     // Each client that tries short codes has an object with a token bucket, like limit.Bucket, until that is full again.
-    // #countGuesses takes count tokens, or returns how many milliseconds to wait.
+    // #countGuesses takes count tokens, or returns how many milliseconds to wait. A retried call may count twice, which
+    // moves the limit by one guess.
     #countGuesses({count, burst, intervalMs}) {
         const {storage} = this.ctx,
             now = Date.now();
@@ -141,28 +173,52 @@ export class Room extends DurableObject {
         const {kv} = this.ctx.storage;
         const storedID = kv.get("code");
         if (method === "GET") return new Response(storedID ?? null, {status: storedID === undefined ? 404 : 200});
-        if (storedID !== undefined) return new Response(null, {status: 409});
+        if (storedID !== undefined) return new Response(null, {status: storedID === id ? 201 : 409});
         kv.put("code", id);
         this.ctx.storage.setAlarm(Date.now() + codeCheckMs);
         return new Response(null, {status: 201});
     }
 
     // #registerCode makes a short code lead to this room. If another room has the code, this one picks a new one.
-    async #registerCode(code) {
-        const object = this.env.ROOMS.get(this.env.ROOMS.idFromName(`code ${code}`));
-        const {status} = await object.fetch("https://room/code", {method: "POST", body: this.ctx.storage.kv.get("id")});
-        if (status === 409) this.#callRules((go) => go.call("shortCode", this.#handle, true));
+    async #registerCode() {
+        const {kv} = this.ctx.storage,
+            {ROOMS} = this.env;
+        const id = kv.get("id"),
+            code = kv.get("shortCode");
+        this.#registerAt = Infinity;
+        if (code === kv.get("registeredCode")) return;
+
+        const init = {method: "POST", body: id};
+        const answer = await callObject(ROOMS, ROOMS.idFromName(`code ${code}`), "https://room/code", init).catch(
+            (err) => console.error(`register the code of room ${id.slice(0, 6)}: ${err}`),
+        );
+        if (code !== kv.get("shortCode")) return; // the room has ended, or has a newer code
+
+        if (!answer) {
+            this.#registerAt = Date.now() + this.#codeRetryMs;
+            this.#codeRetryMs = Math.min(2 * this.#codeRetryMs, codeRetryMaxMs);
+            this.#tick(); // sets the timer or the alarm
+        } else if (answer.status === 409) {
+            this.#callRules((go) => go.call("shortCode", this.#handle, true));
+        } else {
+            this.#codeRetryMs = codeRetryMinMs;
+            kv.put("registeredCode", code);
+        }
     }
 
     // #releaseCode frees a short code if its room has ended, and otherwise checks again later.
     async #releaseCode(id) {
-        const {status} = await this.env.ROOMS.get(this.env.ROOMS.idFromName(id)).fetch("https://room/about");
-        if (status === 404) await this.ctx.storage.deleteAll();
+        const {ROOMS} = this.env;
+        const answer = await callObject(ROOMS, ROOMS.idFromName(id), "https://room/about").catch((err) =>
+            console.error(`check whether room ${id.slice(0, 6)} has ended: ${err}`),
+        );
+        if (answer?.status === 404) await this.ctx.storage.deleteAll();
         else await this.ctx.storage.setAlarm(Date.now() + codeCheckMs);
     }
 
     // #create makes the room of this object. It answers 422 with the reason if the script is wrong.
     #create({id, maker, site, token, script}) {
+        if (this.ctx.storage.kv.get("record")) return new Response(null, {status: 201}); // the call is a retry
         try {
             const go = rules();
             const handle = go.call("createRoom", Date.now(), ...go.put(id, maker, script, token));
@@ -367,7 +423,7 @@ export class Room extends DurableObject {
         const code = this.#go.text();
         if (code !== kv.get("shortCode")) {
             kv.put("shortCode", code);
-            this.#registerCode(code);
+            this.#registerCode();
         }
         const part = (i) => new Uint8Array(record.slice(i * partMax, (i + 1) * partMax));
         const parts = Math.max(1, Math.ceil(record.byteLength / partMax));
@@ -380,8 +436,11 @@ export class Room extends DurableObject {
     #scheduleTick() {
         const go = this.#go,
             now = Date.now();
-        const at = go.call("nextTickMs", this.#handle);
-        let after = Math.max(0, Math.min(this.#pollAt, at < 0 ? Infinity : at) - now);
+        if (now >= this.#registerAt) this.#registerCode();
+
+        const tickAt = go.call("nextTickMs", this.#handle);
+        const at = Math.min(this.#registerAt, tickAt < 0 ? Infinity : tickAt);
+        let after = Math.max(0, Math.min(this.#pollAt, at) - now);
         if (after >= timerMaxMs && now < this.#nextRestAt) after = this.#nextRestAt - now;
         clearTimeout(this.#timer);
         if (after < timerMaxMs) {
@@ -390,7 +449,7 @@ export class Room extends DurableObject {
             this.#nextRestAt = now + restDelayMs;
             this.#updateAttachments(this.#sockets.keys());
             if (go.call("finalRecord", this.#handle, now)) this.#store(go.bytes());
-            if (at >= 0 && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.#setAlarm(at);
+            if (at < Infinity && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.#setAlarm(at);
         }
     }
 

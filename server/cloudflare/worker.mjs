@@ -3,6 +3,7 @@
 // socket may be opened (room/).
 import {callAPI, refusal, withOrigin} from "./gate.mjs";
 import {Closure, rules} from "./rules.mjs";
+import {callObject} from "./room.mjs";
 
 export {Room} from "./room.mjs";
 
@@ -10,8 +11,35 @@ export {Room} from "./room.mjs";
 const socketAllowed = 0,
     socketNoRoom = 1;
 
+// The Worker cannot run without these bindings of wrangler.jsonc.
+const requiredBindings = ["ASSETS", "LINKS", "ROOMS", "SOCKET_LIMIT", "REQUEST_LIMIT", "BODY_LIMIT"];
+
+/** SettingError says what is wrong with a setting in wrangler.jsonc. */
+class SettingError extends Error {
+    /**
+     * @param {string} name
+     * @param {string} problem
+     */
+    constructor(name, problem) {
+        super(`The server's setting ${name} is wrong: ${problem}.`);
+        // The reason of a close frame has at most 123 bytes, so it cannot quote the value.
+        this.closeReason = `The server's setting ${name} is wrong.`;
+    }
+}
+
 export default {
-    async fetch(request, env, ctx) {
+    async fetch(request, rawEnv, ctx) {
+        let env;
+        try {
+            env = readSettings(rawEnv);
+        } catch (err) {
+            if (!(err instanceof SettingError)) throw err;
+            console.error(err.message);
+            if (!isUpgrade(request)) return refusal(request, 500, err.message);
+            const [code] = rules().closure(Closure.bug);
+            return closedSocket([code, err.closeReason]);
+        }
+
         const url = new URL(request.url);
         const file = request.method === "GET" || request.method === "HEAD" ? fileOf(url.pathname) : "";
         if (file) {
@@ -26,14 +54,12 @@ export default {
         const go = rules(),
             visitor = go.visitorOf(request);
         const id = /^\/rooms\/([^/]*)\/socket$/.exec(url.pathname)?.[1];
-        if (id !== undefined && request.headers.get("Upgrade")?.toLowerCase() === "websocket") {
-            switch (
-                go.call("checkSocket", ...go.put(id, request.headers.get("Origin") ?? "", url.host, env.ORIGINS ?? ""))
-            ) {
+        if (id !== undefined && isUpgrade(request)) {
+            switch (go.call("checkSocket", ...go.put(id, request.headers.get("Origin") ?? "", url.host, env.ORIGINS))) {
                 case socketAllowed:
                     if (!(await isWithinLimit(env.SOCKET_LIMIT, visitor)))
                         return closedSocket(rules().closure(Closure.tooOften));
-                    return env.ROOMS.get(env.ROOMS.idFromName(id)).fetch(request);
+                    return openSocket(env.ROOMS, id, request);
                 case socketNoRoom:
                     return closedSocket(go.closure(Closure.noRoom));
             }
@@ -44,6 +70,65 @@ export default {
         return callAPI(request, env, ctx, visitor);
     },
 };
+
+/**
+ * readSettings checks the settings, and returns them with each address as a browser writes an origin.
+ * @param {Record<string, unknown>} env
+ * @returns {Record<string, unknown>}
+ * @throws {SettingError}
+ */
+function readSettings(env) {
+    const missing = requiredBindings.find((name) => !env[name]);
+    if (missing) throw new SettingError(missing, "wrangler.jsonc has no binding with this name");
+    if (!["true", "false"].includes(String(env.NEW_LINKS ?? true)))
+        throw new SettingError("NEW_LINKS", `${JSON.stringify(env.NEW_LINKS)} is neither true nor false`);
+
+    const site = String(env.SITE_URL ?? "").trim();
+    const origins = String(env.ORIGINS ?? "").match(/[^\s,]+/g) ?? [];
+    return {
+        ...env,
+        SITE_URL: site && parseOrigin("SITE_URL", site),
+        ORIGINS: origins.map((text) => parseOrigin("ORIGINS", text)).join(","),
+    };
+}
+
+/**
+ * parseOrigin returns the origin that a text names. The text may end in a slash, but has no path. The origin has no
+ * character that would have to be escaped in a page.
+ * @param {string} setting
+ * @param {string} text
+ * @returns {string}
+ * @throws {SettingError}
+ */
+function parseOrigin(setting, text) {
+    const origin = /^(https?:\/\/[\w.:[\]-]+)\/$/.exec(URL.parse(text)?.href ?? "")?.[1];
+    if (origin) return origin;
+    throw new SettingError(setting, `${JSON.stringify(text)} is not an origin such as https://parley.example`);
+}
+
+/**
+ * @param {Request} request
+ * @returns {boolean} whether the request asks for a WebSocket
+ */
+function isUpgrade(request) {
+    return request.headers.get("Upgrade")?.toLowerCase() === "websocket";
+}
+
+/**
+ * openSocket passes the request for a socket to its room. If that fails, the page is told to connect again.
+ * @param {DurableObjectNamespace} rooms
+ * @param {string} id
+ * @param {Request} request
+ * @returns {Promise<Response>}
+ */
+async function openSocket(rooms, id, request) {
+    try {
+        return await callObject(rooms, rooms.idFromName(id), request);
+    } catch (err) {
+        console.error(`connect to room ${id.slice(0, 6)}: ${err}`);
+        return closedSocket(rules().closure(Closure.restart));
+    }
+}
 
 // fileOf returns the file for a page whose address has no extension, or null. These are the home page, the lessons with
 // their steps, the glossary, the systems, and the pages under /practice, /why, /experiments, /papers, /homework and /docs.

@@ -332,8 +332,9 @@ func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 	case errors.Is(err, ErrRemoved):
 		return nil, removedRefusal()
 	case errors.Is(err, ErrNotFound):
+		// Workers KV caches a miss for a minute or more, even the miss that precedes the link's own write.
 		return nil, respond.Refuse(http.StatusNotFound,
-			"This short link does not exist here. It may be mistyped, come from another server, or name a scenario that was removed.")
+			"This short link does not exist here. If it is new, try again in a minute. It may also be mistyped, come from another server, or name a scenario that was removed.")
 	case err != nil:
 		h.reportFailure("look up a short link", err)
 		return nil, respond.Refuse(http.StatusInternalServerError,

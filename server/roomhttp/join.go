@@ -25,8 +25,9 @@ const (
 // GuessLimiter limits wrong short codes. Every code is counted before it is looked up, so neither parallel requests nor
 // the response to a right code get a client around the limit.
 type GuessLimiter interface {
-	client.Limiter
-	// Refund undoes one successful Take.
+	// Reserve counts one guess, or returns how long the client has to wait. After an error, the code is not looked up.
+	Reserve(client string) (wait time.Duration, err error)
+	// Refund undoes one successful Reserve.
 	Refund(client string)
 }
 
@@ -59,20 +60,15 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 
-	// Only wrong guesses count toward the limit: a code that leads to a room is refunded.
-	if wait := client.ForRequests(h.config.GuessLimit, h.config.Client)(r); wait > 0 {
-		return respond.TooOften(wait, "Too many codes were tried. Scan the QR code, or try again in {1} seconds.")
-	}
-	id, site, err := h.config.Rooms.FindByCode(r.Context(), code)
-	if err == nil && h.config.GuessLimit != nil {
-		h.config.GuessLimit.Refund(h.config.Client(r))
-	}
-
+	id, site, wait, err := h.tryCode(r, code)
 	switch {
+	case wait > 0:
+		return respond.TooOften(wait, "Too many codes were tried. Scan the QR code, or try again in {1} seconds.")
 	case errors.Is(err, ErrNotFound):
 		h.serveCodeForm(w, r, http.StatusNotFound, "No room has this code. Check it against the code that your teacher shows.")
 	case err != nil:
-		return respond.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
+		h.reportFailure("look up a room code", err)
+		h.serveCodeForm(w, r, http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	default:
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("Location", "r/"+id) // relative, because the site may have a path
@@ -83,6 +79,22 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 		w.WriteHeader(http.StatusSeeOther)
 	}
 	return nil
+}
+
+// tryCode looks up a code, or returns how long the client has to wait. Only wrong codes count toward the limit.
+func (h *Handler) tryCode(r *http.Request, code string) (id, site string, wait time.Duration, err error) {
+	limit := h.config.GuessLimit
+	if limit != nil {
+		if wait, err = limit.Reserve(h.config.Client(r)); wait > 0 || err != nil {
+			return "", "", wait, err
+		}
+	}
+
+	id, site, err = h.config.Rooms.FindByCode(r.Context(), code)
+	if limit != nil && !errors.Is(err, ErrNotFound) {
+		limit.Refund(h.config.Client(r))
+	}
+	return id, site, 0, err
 }
 
 // serveCodeForm answers with the form for a short code, and a sentence above it.

@@ -6,6 +6,7 @@ package roomhttp
 import (
 	"context"
 	"errors"
+	"fmt"
 	"html"
 	"net/http"
 	"slices"
@@ -79,6 +80,8 @@ type Config struct {
 	Sites func() []string
 	// Client identifies the client that sent a request, for the limits. If it is nil, the connection's address is used.
 	Client func(*http.Request) string
+	// OnError gets the unexpected errors of Rooms and GuessLimit. If it is nil, they are dropped.
+	OnError func(error)
 }
 
 // Handler serves the HTTP endpoints of rooms. Mount adds it to a mux.
@@ -155,7 +158,7 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 	}
 	created, err := h.config.Rooms.Create(r.Context(), h.config.Client(r), site, script)
 	if err != nil {
-		return creationRefusal(err)
+		return h.creationRefusal(err)
 	}
 
 	address := h.config.Address.OriginOf(r) + "/r/" + created.ID
@@ -170,7 +173,7 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 }
 
 // creationRefusal turns an error of Rooms.Create into the response for the client.
-func creationRefusal(err error) error {
+func (h *Handler) creationRefusal(err error) error {
 	var problem *ScriptError
 	switch {
 	case errors.As(err, &problem):
@@ -192,7 +195,15 @@ func creationRefusal(err error) error {
 			RetryAfter: 5 * time.Second,
 		}
 	}
+	h.reportFailure("create a room", err)
 	return respond.Refuse(http.StatusInternalServerError, "The server could not create the room. Try again.")
+}
+
+// reportFailure reports an error that is not the client's fault.
+func (h *Handler) reportFailure(action string, err error) {
+	if h.config.OnError != nil {
+		h.config.OnError(fmt.Errorf("%s: %w", action, err))
+	}
 }
 
 // serveRoomPage answers GET /r/ID: the playground, with the room's ID and number of nodes in a meta element.
@@ -213,6 +224,7 @@ func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 			LinkLabel: "For teachers: results of earlier classes", LinkAddress: earlierClasses,
 		}
 	case err != nil:
+		h.reportFailure("look up a room", err)
 		return respond.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	}
 	const description = "" // an empty text keeps the default of its slot

@@ -58,18 +58,22 @@ func (l rateLimit) Take(client string) (wait time.Duration) {
 // guessLimit is a roomhttp.GuessLimiter with a Durable Object for each client, because a rate-limit binding has no refunds.
 type guessLimit struct{ objects durableRooms }
 
-// Take counts one guess by a client. If the object fails, the guess is refused.
-func (l guessLimit) Take(client string) (wait time.Duration) { return l.add(client, 1) }
+// Reserve counts one guess by a client; see roomhttp.GuessLimiter.
+func (l guessLimit) Reserve(client string) (wait time.Duration, err error) { return l.add(client, 1) }
 
-// Refund undoes one successful Take.
-func (l guessLimit) Refund(client string) { l.add(client, -1) }
-
-func (l guessLimit) add(client string, count int) (wait time.Duration) {
-	body := fmt.Appendf(nil, `{"count":%d,"burst":%d,"intervalMs":%d}`, count, roomhttp.GuessBurst, roomhttp.GuessInterval.Milliseconds())
-	_, text, callErr := l.objects.callObject("guesses "+client, http.MethodPost, "guesses", body)
-	waitMs, err := strconv.Atoi(text)
-	if callErr != nil || err != nil {
-		return roomhttp.GuessInterval
+// Refund undoes one successful Reserve.
+func (l guessLimit) Refund(client string) {
+	if _, err := l.add(client, -1); err != nil {
+		logError(fmt.Errorf("refund a guess: %w", err))
 	}
-	return time.Duration(waitMs) * time.Millisecond
+}
+
+func (l guessLimit) add(client string, count int) (wait time.Duration, err error) {
+	body := fmt.Appendf(nil, `{"count":%d,"burst":%d,"intervalMs":%d}`, count, roomhttp.GuessBurst, roomhttp.GuessInterval.Milliseconds())
+	_, text, err := l.objects.callObject("guesses "+client, http.MethodPost, "guesses", body)
+	if err != nil {
+		return 0, err
+	}
+	waitMs, err := strconv.Atoi(text)
+	return time.Duration(waitMs) * time.Millisecond, err
 }

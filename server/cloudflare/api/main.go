@@ -8,7 +8,6 @@ package main
 import (
 	"log"
 	"net/http"
-	"os"
 	"runtime/debug"
 	"strings"
 	"syscall/js"
@@ -46,13 +45,16 @@ func main() {
 	log.SetFlags(0)
 	h, err := newHandler()
 	if err != nil {
-		log.Print(err)
-		os.Exit(1)
+		// An instance that exits before it serves would leave its request unanswered.
+		logError(err)
+		h = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, "The server could not start: "+err.Error(), http.StatusInternalServerError)
+		})
 	}
 	workers.Serve(adaptToWorkers(h))
 }
 
-// newHandler returns the handler for all requests that worker.mjs passes on.
+// newHandler returns the handler for all requests that worker.mjs passes on. worker.mjs has checked the settings.
 func newHandler() (http.Handler, error) {
 	namespace, err := kvstore.Workers(bindingLinks)
 	if err != nil {
@@ -60,7 +62,7 @@ func newHandler() (http.Handler, error) {
 	}
 	origins := room.SplitOrigins(cloudflare.Getenv(variableOrigins))
 	shortLinks, err := links.New(links.Config{
-		Store: kvstore.Store{Namespace: namespace}, ReadSiteFile: readSiteFile,
+		Store: kvstore.Store{Namespace: namespace, OnError: logError}, ReadSiteFile: readSiteFile, OnError: logError,
 		PlaygroundHTML: []byte(cloudflare.Getenv(variableIndexPage)), EmbedHTML: []byte(cloudflare.Getenv(variableEmbedPage)),
 		Address: siteAddress(), Origins: origins, CreateLimit: rateLimit{bindingLinkLimit},
 		LongWork: rateLimit{bindingWorkLimit}.runLimited, ShortWork: rateLimit{bindingWorkLimit}.runLimited,
@@ -71,7 +73,7 @@ func newHandler() (http.Handler, error) {
 	}
 	roomPages, err := roomhttp.New(roomhttp.Config{
 		Rooms: durableRooms{bindingRooms}, Persistent: true, Page: []byte(cloudflare.Getenv(variableIndexPage)),
-		Address: siteAddress(), Origins: origins, CreateKey: createKey(),
+		Address: siteAddress(), Origins: origins, CreateKey: createKey(), OnError: logError,
 		CreateLimit: rateLimit{bindingRoomLimit}, GuessLimit: guessLimit{durableRooms{bindingRooms}},
 	})
 	if err != nil {
@@ -80,6 +82,8 @@ func newHandler() (http.Handler, error) {
 	refuseSockets := site.Route{Pattern: "/rooms/{id}/socket", Handler: roomhttp.RefuseSocket}
 	return site.Handler(site.NotFound, shortLinks, roomPages, refuseSockets), nil
 }
+
+func logError(err error) { log.Print(err) }
 
 // logLink is a links.Config.OnCreate. Each kind of line has its own rate, which all clients share.
 func logLink(address, id string, status int) {

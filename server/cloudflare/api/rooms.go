@@ -39,7 +39,7 @@ func (r durableRooms) Create(_ context.Context, clientAddress, site, script stri
 	case status == http.StatusUnprocessableEntity:
 		return created, &roomhttp.ScriptError{Err: phrase.Error(text)}
 	case status != http.StatusCreated:
-		return created, fmt.Errorf("create a room: the Durable Object returned %d", status)
+		return created, fmt.Errorf("the Durable Object returned %d", status)
 	}
 	return created, nil
 }
@@ -53,13 +53,13 @@ func (r durableRooms) Find(_ context.Context, id string) (room.About, error) {
 	case status == http.StatusNotFound:
 		return room.About{}, roomhttp.ErrNotFound
 	case status != http.StatusOK:
-		return room.About{}, fmt.Errorf("look up a room: the Durable Object returned %d", status)
+		return room.About{}, fmt.Errorf("the Durable Object returned %d", status)
 	}
 	engine, text, _ := strings.Cut(text, "\n")
 	nodes, title, _ := strings.Cut(text, "\n")
 	nodeCount, err := strconv.Atoi(nodes)
 	if err != nil {
-		return room.About{}, fmt.Errorf("look up a room: %w", err)
+		return room.About{}, fmt.Errorf("read the number of nodes: %w", err)
 	}
 	return room.About{Engine: engine, Title: title, Nodes: nodeCount}, nil
 }
@@ -98,7 +98,7 @@ func (r durableRooms) callObject(objectName, method, path string, body []byte) (
 	}
 	response, err := object.Fetch(req)
 	if err != nil {
-		return 0, "", fmt.Errorf("call the room's Durable Object: %w", err)
+		return 0, "", fmt.Errorf("call a Durable Object: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	b, err := io.ReadAll(io.LimitReader(response.Body, responseBytesMax))

@@ -48,7 +48,10 @@ func (l *Limit) Take(client string) (wait time.Duration) {
 	return time.Duration(l.buckets.Take(l.nowNanos(), limit.ClientOf(client), l.rate(), 1))
 }
 
-// Refund undoes one successful Take.
+// Reserve is Take for callers that also work with limiters that can fail. The error is always nil.
+func (l *Limit) Reserve(client string) (wait time.Duration, err error) { return l.Take(client), nil }
+
+// Refund undoes one successful Take or Reserve.
 func (l *Limit) Refund(client string) { l.Spend(client, -1) }
 
 // Spend counts any number of uses, and never refuses. It returns how long it takes to earn those beyond the limit.

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"parley/server/links"
 )
@@ -29,7 +30,12 @@ const (
 )
 
 // Store is a links.Store in a Namespace.
-type Store struct{ Namespace Namespace }
+type Store struct {
+	Namespace Namespace
+	// OnError gets the failed writes that a links.Handler does not report: those over the quota, and those of Get.
+	// It may be nil.
+	OnError func(error)
+}
 
 // Put keeps content under an ID. If two contents get the same ID at the same moment at different
 // replicas, one of them is lost, though both calls return nil. IDs are parts of hashes, so this
@@ -39,7 +45,10 @@ func (s Store) Put(_ context.Context, id string, content []byte, _ string) error
 	stored, isExpiring, err := s.lookUp(id)
 	switch {
 	case errors.Is(err, links.ErrNotFound), isExpiring && stored == string(content):
-		return s.Namespace.Put(linkPrefix+id, string(content))
+		if err = s.Namespace.Put(linkPrefix+id, string(content)); errors.Is(err, links.ErrFull) {
+			s.reportFailure("store a short link", err)
+		}
+		return err
 	case err != nil:
 		return err
 	}
@@ -51,9 +60,17 @@ func (s Store) Get(_ context.Context, id string) ([]byte, error) {
 	value, isExpiring, err := s.lookUp(id)
 	if isExpiring {
 		// If today's quota of writes is used up, the next Get tries again.
-		_ = s.Namespace.Put(linkPrefix+id, value)
+		if err := s.Namespace.Put(linkPrefix+id, value); err != nil {
+			s.reportFailure("make a short link permanent", err)
+		}
 	}
 	return []byte(value), err
+}
+
+func (s Store) reportFailure(action string, err error) {
+	if s.OnError != nil {
+		s.OnError(fmt.Errorf("%s: %w", action, err))
+	}
 }
 
 // lookUp looks for an ID among the removed links, the permanent ones, and then the expiring ones.

@@ -38,7 +38,7 @@ func (m *memory) Put(key, value string) error {
 func TestStore(t *testing.T) {
 	ctx := context.Background()
 	m := &memory{kept: map[string]string{}}
-	s := Store{m}
+	s := Store{Namespace: m}
 	if _, err := s.Get(ctx, "one"); !errors.Is(err, links.ErrNotFound) {
 		t.Errorf("nothing is kept, and Get says %v", err)
 	}
@@ -61,7 +61,7 @@ func TestStore(t *testing.T) {
 // A link with an expiry date becomes permanent when it is opened or made again. Making it is acknowledged only then.
 func TestAnExpiringLinkStays(t *testing.T) {
 	m := &memory{kept: map[string]string{"link:1:new:one": "a", "link:1:new:two": "b"}, put: links.ErrFull}
-	s := Store{m}
+	s := Store{Namespace: m}
 	if b, err := s.Get(t.Context(), "one"); err != nil || string(b) != "a" {
 		t.Errorf("without writes, the link is %q, %v", b, err)
 	}
@@ -92,18 +92,18 @@ func TestFailures(t *testing.T) {
 	ctx := context.Background()
 	broken := errors.New("the network is gone")
 	m := &memory{kept: map[string]string{}, put: links.ErrFull}
-	if err := (Store{m}).Put(ctx, "one", []byte("a"), ""); !errors.Is(err, links.ErrFull) {
+	if err := (Store{Namespace: m}).Put(ctx, "one", []byte("a"), ""); !errors.Is(err, links.ErrFull) {
 		t.Errorf("no more writes: %v", err)
 	}
 	m.put = broken
-	if err := (Store{m}).Put(ctx, "one", []byte("a"), ""); !errors.Is(err, broken) {
+	if err := (Store{Namespace: m}).Put(ctx, "one", []byte("a"), ""); !errors.Is(err, broken) {
 		t.Errorf("a write failed: %v", err)
 	}
 	m.get = broken
-	if err := (Store{m}).Put(ctx, "one", []byte("a"), ""); !errors.Is(err, broken) || m.writes != 2 {
+	if err := (Store{Namespace: m}).Put(ctx, "one", []byte("a"), ""); !errors.Is(err, broken) || m.writes != 2 {
 		t.Errorf("a read before a write failed: %v, %d writes", err, m.writes)
 	}
-	if _, err := (Store{m}).Get(ctx, "one"); !errors.Is(err, broken) || errors.Is(err, links.ErrNotFound) {
+	if _, err := (Store{Namespace: m}).Get(ctx, "one"); !errors.Is(err, broken) || errors.Is(err, links.ErrNotFound) {
 		t.Errorf("a read failed: %v", err)
 	}
 }

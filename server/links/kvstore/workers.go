@@ -3,6 +3,7 @@
 package kvstore
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/syumai/workers/cloudflare/kv"
@@ -38,7 +39,7 @@ func (w workersNamespace) Get(key string) (string, error) {
 func (w workersNamespace) Put(key, value string) error {
 	err := w.ns.PutString(key, value, nil)
 	if err != nil && strings.Contains(err.Error(), "limit exceeded") { // the daily quota of writes
-		return links.ErrFull
+		return fmt.Errorf("%w: %w", links.ErrFull, err)
 	}
 	return err
 }
