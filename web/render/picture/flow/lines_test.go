@@ -135,3 +135,17 @@ func TestAShortStoryDropsNoPrepareSilently(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortStoryKeepsADeletion(t *testing.T) {
+	const script = "nodes 5\nclients 2\nat 1ms timeout n1\nat 100ms partition n1 n2\nat 120ms request c1 via n1: set x 1\n" +
+		"at 600ms request c2 via n3: set y 2\nat 1500ms heal all\n"
+	for name, later := range map[string]string{"at the end": "", "before more writes": "at 1900ms request c2: set z 3\n"} {
+		s := sceneAt(t, script+later, 2200*ms)
+		for h := 114.; h < 400; h += 11 {
+			_, got := storyOf(t, new(flow.Lines), s, h, 0)
+			if !strings.Contains(strings.Join(got, "\n"), "deleted") {
+				t.Errorf("%s, height %v: the deletion is missing in %q", name, h, got)
+			}
+		}
+	}
+}
