@@ -30,7 +30,7 @@
 //	act.go           actions on the cluster
 //	clicks.go        clicks and choices that wait for the run to settle, and handovers
 //	delivery.go      manual delivery
-//	request.go       client requests
+//	request.go       client requests; waiting.go: those that wait for a client
 //	operate.go       membership changes, leadership transfers, presets and cures
 //	partialfault.go  partial connectivity
 //	byzantine.go     nodes that lie

@@ -40,7 +40,7 @@ func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
 
 		// Nodes that were added only for the refused operation must not stay in the run.
 		addedNodes := s.Run.NodesAfter(s.Run.Len()) > nodesBefore && !slices.Equal(scripts, ac.ws.Scripts())
-		if !addedNodes || !ac.ws.History.CanUndo() {
+		if !addedNodes || !ac.ws.History.canGoBack() {
 			show()
 			return
 		}

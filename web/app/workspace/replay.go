@@ -49,7 +49,7 @@ type Offer struct {
 // Offer returns nil unless the visitor's last actions changed options or rules of the focused run, and that run had faults.
 func (r *Replay) Offer() *Offer {
 	s := r.ws.Side()
-	if !r.ws.History.CanUndo() || !r.ws.Traits().HasSidePanel {
+	if !r.ws.History.canGoBack() || !r.ws.Traits().HasSidePanel {
 		return nil
 	}
 	if r.offerScript != s.Script {
