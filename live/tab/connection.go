@@ -2,6 +2,7 @@ package tab
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 
 	"parley/live/frame"
@@ -115,10 +116,16 @@ const (
 
 // leaveRoom leaves the room without another attempt, and sends the reason to the page.
 func (t *Tab) leaveRoom(code int, why string) {
+	var answered uint32
+	if code == frame.CloseEnded && slices.Contains(t.pendingRequests, t.endRequest) { // a room responds to End by closing
+		answered = t.endRequest
+		t.removePending(answered)
+	}
+
 	t.connState = connOutOfRoom
 	t.refusePending()
 	t.dropEngines()
-	t.reportConnState(frame.ConnStatus{State: frame.Closed, CloseCode: uint32(code), Why: truncateReason(why)})
+	t.sendToPage(answered, frame.ConnStatus{State: frame.Closed, CloseCode: uint32(code), Why: truncateReason(why)})
 }
 
 // noReason is the argument of reconnectLater if the relay has not said why it has closed the connection.

@@ -743,3 +743,22 @@ func TestWhichTabsHurry(t *testing.T) {
 		}
 	}
 }
+
+// A room responds to End by closing the connection. Any other loss of the connection leaves the outcome open.
+func TestTheEndOfTheRoomAnswersTheRequestForIt(t *testing.T) {
+	for code, wantsRefusal := range map[int]bool{frame.CloseEnded: false, frame.CloseRemoved: true, 1006: true} {
+		b := newBench(t)
+		b.enter()
+		b.tab.SendCommand(2, frame.Conduct{Verb: frame.End})
+		b.said = nil
+		b.shut(code, "because")
+
+		isRefused := slices.ContainsFunc(b.said, func(f frame.Frame) bool {
+			_, ok := f.(frame.Refused)
+			return ok
+		})
+		if isRefused != wantsRefusal || len(b.lines()) != 1 {
+			t.Errorf("%d: the request is refused: %t, and the page is told %+v", code, isRefused, b.said)
+		}
+	}
+}

@@ -85,6 +85,7 @@ type Tab struct {
 	isOnRestoredNetwork bool
 	pingTimer           pingTimer
 	pendingRequests     []uint32 // request numbers of the page that have no answer yet
+	endRequest          uint32   // the latest request to end the room
 
 	memberNumber uint32
 	holdsSeat    bool // according to the last frame.Room; the seat's node may be down, or still on its way to this tab
@@ -143,7 +144,7 @@ func (t *Tab) LastPlaces() []frame.Place {
 
 // SendCommand passes a command on to the relay: Conduct, Load, GetRun, Choose or ActLine. The page gets the answer as a
 // frame with the same request number. It is Refused if there is no connection, or if the connection
-// is lost before the answer.
+// is lost before the answer. The answer to End is the ConnStatus that says that the room has ended.
 func (t *Tab) SendCommand(request uint32, f frame.Frame) {
 	switch {
 	case t.connState != connJoined:
@@ -153,6 +154,9 @@ func (t *Tab) SendCommand(request uint32, f frame.Frame) {
 	default:
 		if request != 0 {
 			t.pendingRequests = append(t.pendingRequests, request)
+		}
+		if conduct, ok := f.(frame.Conduct); ok && conduct.Verb == frame.End {
+			t.endRequest = request
 		}
 		t.platform.Send(frame.Append(nil, request, f))
 	}
