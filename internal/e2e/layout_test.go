@@ -36,6 +36,13 @@ const (
 	pictureSizes  = `[...document.querySelectorAll(".body .surface")].map(e => e.clientWidth + "×" + e.clientHeight).join(" ")`
 )
 
+// expectTextReadable checks that on a short phone, the title and the text before a question can be read without scrolling.
+func (p *Page) expectTextReadable(where string) {
+	p.t.Helper()
+	p.Size(375, 553)
+	p.expectInView(where, "#card :is(#card-title, .told p, #card-on)")
+}
+
 // checkQuestions visits every question of the named lessons on the small screens. It moves between them as Back and Forward
 // do, which saves loading the page again.
 func (p *Page) checkQuestions(language string, names ...string) {
@@ -50,8 +57,7 @@ func (p *Page) checkQuestions(language string, names ...string) {
 			Eval[bool](p, `history.replaceState(null, "", `+quote(path)+`), dispatchEvent(new PopStateEvent("popstate"))`)
 			p.Wait(fmt.Sprintf(`document.querySelector("#headline").textContent === %s && document.querySelector(%s) &&
 				document.querySelector("#card .steps > :nth-child(%d)[data-state=now]")`, quote(plan.Text.Title), quote(openAnswer), i+1))
-			for k := range smallScreens {
-				size := smallScreens[(count+k)%len(smallScreens)] // the window still has the first of these sizes
+			for _, size := range smallScreens {
 				p.Size(size[0], size[1])
 				p.expectInView(path, questionParts)
 				p.expectInView(path, "#card-title") // the question leaves room for the text
@@ -60,6 +66,7 @@ func (p *Page) checkQuestions(language string, names ...string) {
 					p.t.Errorf("%s: the question changes the pictures from %s to %s", path, sizes[0], sizes[1])
 				}
 			}
+			p.expectTextReadable(path)
 			count++
 		}
 	}
