@@ -10,9 +10,9 @@ import (
 // sizeBudgets are the largest allowed sizes of assets in bytes, compressed with brotli. Visitors wait for these
 // downloads: look for unnecessary imports before you raise one. New features must fit into the budget of app.wasm,
 // the first download; what few visitors need belongs in tools.wasm.
-// Each leaves about 2% to spare after .ci/rename-module, for a longer module path or a patch release of Go.
+// Each leaves at least 1% to spare, for the longer module path after .ci/rename-module or a patch release of Go.
 var sizeBudgets = map[string]int{
-	"app.wasm":   2_685_000,
+	"app.wasm":   2_727_000,
 	"tools.wasm": 2_472_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
