@@ -49,7 +49,7 @@ var reviewedFeatures = map[string]int{
 	"@media scripting": 4,  // only "none" is asked for, so an old browser counts as having scripts
 
 	// A fade, an arrow, a check mark or some alignment is lost, or two answers can be open at once.
-	"@starting-style": 1, "animation-timeline:": 1, "animation-timeline: scroll": 1, "scroll()": 1, "alternative text": 3,
+	"@starting-style": 1, "animation-timeline:": 2, "animation-timeline: scroll": 2, "scroll()": 2, "alternative text": 4,
 	"align-content: safe": 2, "overflow-clip-margin:": 1, "details[name]": 1,
 
 	// The script checks for these, or only assigns to them.

@@ -13,11 +13,11 @@ export function isPage(name, text) {
 /**
  * figureOf returns the link of a page's run, and its look. What the page lacks is "". The look of NAME.html also has
  * name=NAME.
- * @param {string} fileName
+ * @param {string} name
  * @param {string} text
  * @returns {[string, string]}
  */
-export function figureOf(fileName, text) {
+export function figureOf(name, text) {
     // The content of a template is inert: it runs no script, loads nothing and applies no style.
     const template = document.createElement("template");
     template.innerHTML = text;
@@ -26,8 +26,8 @@ export function figureOf(fileName, text) {
 
     const look = new URLSearchParams(meta("parley-look"));
     look.delete("name");
-    if (fileName.endsWith(".html")) {
-        look.set("name", fileName.slice(0, -".html".length));
+    if (name.endsWith(".html")) {
+        look.set("name", name.slice(0, -".html".length));
     }
     return [meta("parley-recording").trim(), String(look)];
 }

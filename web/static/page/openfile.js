@@ -33,8 +33,8 @@ async function contentOf(file) {
         return readEngine(file);
     }
 
-    const isHTML = isPage(file.name, beginning);
-    const limit = isHTML ? pageMax : textMax;
+    const isWebPage = isPage(file.name, beginning);
+    const limit = isWebPage ? pageMax : textMax;
     const tooLarge = ["large", file.name, limit, beginning];
     if (file.size > 2 * limit + 2) {
         return tooLarge; // even as UTF-16 with its mark
@@ -47,7 +47,7 @@ async function contentOf(file) {
     if (!(await isValidText(file, text))) {
         return ["not text", file.name];
     }
-    return isHTML ? ["page", ...figureOf(file.name, text)] : ["text", text];
+    return isWebPage ? ["page", ...figureOf(file.name, text)] : ["text", text];
 }
 
 /**
