@@ -145,7 +145,7 @@ func (r *Run) fillEmbedPage(embed respond.Page, tags, defaultQuery, playgroundUR
 	)
 }
 
-// allowFraming lets other sites show a response in an iframe. Only /embed allows that.
+// allowFraming lets other sites show a response in an iframe. Of these routes, only /embed allows that.
 func allowFraming(h http.Header) {
 	var policy []string // without frame-ancestors, because even * excludes an article that is opened from disk
 	for directive := range strings.SplitSeq(h.Get("Content-Security-Policy"), ";") {
