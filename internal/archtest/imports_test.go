@@ -240,7 +240,8 @@ func TestFirstDownload(t *testing.T) {
 	}
 	for _, p := range list(t, browser, "./wasm/app") {
 		for _, i := range p.Imports {
-			if slices.Contains(large, i) {
+			isFromVugu := p.ImportPath == "github.com/vugu/vjson" && i == "encoding/json" // it needs only the encoder
+			if slices.Contains(large, i) && !isFromVugu {
 				t.Errorf("%s imports %s, which makes the first download too large", p.ImportPath, i)
 			}
 		}
