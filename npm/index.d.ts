@@ -32,6 +32,7 @@ export interface Messages {
     marker: {marker: number; caption: string; t: number};
     action: {line: string; t: number; forked: boolean};
     violation: {name: string; text: string; t: number; event: number};
+    verdict: {state: "equal" | "differs" | "stopped"; t: number};
     resize: {width: number; height: number; content: number};
     key: {key: "PageUp" | "PageDown"};
     link: {code: string};
