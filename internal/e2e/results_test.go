@@ -37,6 +37,7 @@ func TestExtendedClassResultsOutlastTheRoom(t *testing.T) {
 	anna.pick("#room-asking", "2")
 	anna.startRoom()
 	guests[0].Click(`[data-key="N1"]`)
+	anna.WaitFor(leads) // the run goes on once the room has closed the question
 	anna.Click("#room")
 	anna.WaitText("#knocks", "Cleo")
 	anna.Click(`#knocks [data-act="refuse"]`)

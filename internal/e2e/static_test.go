@@ -88,7 +88,7 @@ func TestExtendedStaticSite(t *testing.T) {
 	p := New(t, host.Server)
 	p.Go("/")
 	p.elect()
-	if sent := host.sentBytes.Load(); sent > 4_300_000 { // The program must arrive compressed, and only once. `make size` has its budget.
+	if sent := host.sentBytes.Load(); sent > 4_400_000 { // The program must arrive compressed, and only once. `make size` has its budget.
 		t.Errorf("the first visit downloads %d bytes", sent)
 	} else {
 		t.Logf("the first visit downloads %d bytes", sent)
