@@ -61,10 +61,17 @@ func (p *Page) insertCaption(caption string) {
 	p.t.Helper()
 	const count = `document.querySelectorAll("textarea[id^=draft-caption-]").length`
 	before := Eval[string](p, `String(`+count+`)`)
-	Eval[bool](p, `(addEventListener("message", ({data}) => data.type === "time" && !data.playing && (window.previewed = data.t)),
-		window.seek = (to) => document.querySelector("`+editorIsReady+`").contentWindow.postMessage({parley: 1, type: "seek", to}, "*"), true)`)
-	p.Wait(`(seek("m2"), window.second = window.previewed) > 0`)
-	p.Wait(`(seek(second - 2e6 + "ns"), previewed < second)`)
+
+	// The preview also reports where the editor has sent it, so only its marker says when the second caption is.
+	Eval[bool](p, `(addEventListener("message", ({data}) => {
+			if (data.type === "marker" && data.marker === 2) window.second ??= data.t;
+			if (data.type === "time" && !data.playing) window.previewed = data.t;
+		}),
+		window.seek = (to) => document.querySelector("`+editorIsReady+`").contentWindow.postMessage({parley: 1, type: "seek", to}, "*"),
+		seek("m2"), true)`)
+	p.Wait(`window.second > 0`)
+	Eval[bool](p, `(seek(second - 2e6 + "ns"), true)`)
+	p.Wait(`window.previewed === second - 2e6`)
 
 	p.Click(`[data-do="add"]`)
 	p.Wait(count + ` > ` + before + ` && document.activeElement.id === "draft-caption-1"`)
