@@ -33,8 +33,12 @@ const storedFolder = "testdata/stored/8d7ab05ca"
 // questions. The second one missed a question, and was removed at the end. Never change these files.
 const resultsFolder = "testdata/stored/100fba355"
 
+// laterWorkerFolder has what the Worker of commit 60446f9e1 stored for the same links and rooms as in storedFolder. Its
+// links have no expiry date, and its rooms have results and the key registeredCode. Never change these files.
+const laterWorkerFolder = "testdata/stored/60446f9e1"
+
 func TestStoredDataFolderOpens(t *testing.T) {
-	checkStored(t, serveStored(t, storedFolder), "data-seen.json")
+	checkStored(t, serveStored(t, storedFolder), storedFolder+"/data-seen.json")
 }
 
 func TestStoredResultsOpen(t *testing.T) {
@@ -76,12 +80,22 @@ func serveStored(t *testing.T, folder string) string {
 
 func TestExtendedStoredWorkerValuesOpen(t *testing.T) {
 	tier.Extended.Require(t)
+	for _, folder := range []string{storedFolder, laterWorkerFolder} {
+		t.Run(filepath.Base(folder), func(t *testing.T) {
+			checkStored(t, startStoredWorker(t, folder), folder+"/worker-seen.json")
+		})
+	}
+}
+
+// startStoredWorker starts the Worker on the values of a fixture's dump, and returns its URL.
+func startStoredWorker(t *testing.T, folder string) string {
+	t.Helper()
 	here, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
 	}
 	options := cloudflare.Options{Folder: "../build/worker", DataFolder: t.TempDir()}
-	seed := exec.Command("node", filepath.Join(here, "testdata/stored/seed.mjs"), filepath.Join(here, storedFolder, "worker.json"), options.DataFolder)
+	seed := exec.Command("node", filepath.Join(here, "testdata/stored/seed.mjs"), filepath.Join(here, folder, "worker.json"), options.DataFolder)
 	seed.Dir = options.Folder
 	if said, err := seed.CombinedOutput(); err != nil {
 		t.Fatalf("seed.mjs, which needs `make worker`: %v\n%s", err, said)
@@ -96,8 +110,7 @@ func TestExtendedStoredWorkerValuesOpen(t *testing.T) {
 			t.Errorf("the Worker ended with %v, and says:\n%s", err, worker.Log())
 		}
 	})
-
-	checkStored(t, worker.URL, "worker-seen.json")
+	return worker.URL
 }
 
 // seenLink is a short link as its creator has seen it.
@@ -115,10 +128,10 @@ type seenRoom struct {
 	Digest             string
 }
 
-// checkStored checks that the server at url has all the links and rooms of a file in storedFolder.
+// checkStored checks that the server at url has all the links and rooms that a fixture's file lists.
 func checkStored(t *testing.T, url, seenFile string) {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join(storedFolder, seenFile))
+	content, err := os.ReadFile(seenFile)
 	if err != nil {
 		t.Fatal(err)
 	}
