@@ -4,7 +4,7 @@ import api from "./api/worker.mjs";
 import index from "./index.html";
 import embed from "./embed.html";
 import {cachedPicture, cachePicture} from "./pictures.mjs";
-import {callObject} from "./room.mjs";
+import {callObject} from "./retry.mjs";
 
 // waitMaxMs is how long a request waits for an instance. waitingMax requests may wait, and visitorWaitingMax of one visitor.
 const waitMaxMs = 25_000,

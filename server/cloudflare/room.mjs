@@ -5,6 +5,7 @@
 // follow from it are sent. The runtime holds frames back until the writes are durable. The state of each connection is
 // attached to its socket, which the runtime keeps.
 import {DurableObject} from "cloudflare:workers";
+import {callObject} from "./retry.mjs";
 import {addressOf, clipMessage, Closure, rules, Trap} from "./rules.mjs";
 
 // A timer waits for what is due within timerMaxMs, and keeps the object in memory. An alarm waits for anything later.
@@ -38,31 +39,6 @@ const codeCheckMs = 24 * 3600 * 1000;
 // After a failure, a short code is registered again. The delay starts at codeRetryMinMs, and doubles up to codeRetryMaxMs.
 const codeRetryMinMs = 1000,
     codeRetryMaxMs = 60_000;
-
-// A call to an object is tried attemptsMax times. The longest delay starts at backoffMs, and doubles.
-const attemptsMax = 3,
-    backoffMs = 100;
-
-/**
- * callObject sends a request to an object, and retries it as Cloudflare's guide "Error handling" for Durable Objects
- * says. An attempt that fails may have had its effect, so the request must be safe to repeat.
- * @param {DurableObjectNamespace} namespace
- * @param {DurableObjectId} id
- * @param {Request | string} request
- * @param {RequestInit} [init] its body must not be a stream
- * @returns {Promise<Response>}
- */
-export async function callObject(namespace, id, request, init) {
-    for (let attempt = 1; ; attempt++) {
-        try {
-            return await namespace.get(id).fetch(request, init); // a stub that has thrown may stay broken
-        } catch (err) {
-            if (!err.retryable || err.overloaded || attempt === attemptsMax) throw err;
-            console.warn(`retrying a call to a Durable Object: ${err}`);
-        }
-        await scheduler.wait(Math.random() * backoffMs * 2 ** (attempt - 1));
-    }
-}
 
 export class Room extends DurableObject {
     #go = null; // the instance of Go that has the room

@@ -36,7 +36,7 @@ const (
 
 // copiedFiles are copied unchanged from sourceFolder.
 var copiedFiles = []string{
-	"worker.mjs", "gate.mjs", "pictures.mjs", "room.mjs", "rules.mjs", "local.mjs",
+	"worker.mjs", "gate.mjs", "pictures.mjs", "retry.mjs", "room.mjs", "rules.mjs", "settings.mjs", "local.mjs",
 	"wrangler.jsonc", "package.json", "package-lock.json",
 }
 
