@@ -20,6 +20,8 @@ const (
 // NamedHue returns the hue of a value whose last word is a color, such as "red", "x=red" or "set x blue". For other
 // values it returns 0.
 func NamedHue(value string) int {
+	value = strings.ReplaceAll(value, "：", " ") // Chinese has no space after a colon
+
 	switch value[strings.LastIndexAny(value, " =")+1:] {
 	case "red":
 		return RedHue

@@ -28,3 +28,14 @@ at 60ms request c2 via n1: propose 1 blue
 		}
 	}
 }
+
+func TestNamedHueReadsTheLastWordInBothLanguages(t *testing.T) {
+	for value, want := range map[string]int{
+		"red": view.RedHue, "x=red": view.RedHue, "chosen: red": view.RedHue, "选定：red": view.RedHue,
+		"": 0, "hundred": 0, "red tea": 0, "选定：": 0,
+	} {
+		if got := view.NamedHue(value); got != want {
+			t.Errorf("%q has hue %d, want %d", value, got, want)
+		}
+	}
+}
