@@ -32,7 +32,8 @@ requests. The parameters of LINK control how it looks: /embed?s=NAME&mode=play. 
 share one copy of the WebAssembly program. Without -dir, a comment at the top of the page contains the HTML
 for your article.
 
-With -dir, a figure is named after its title, or by -name. The command replaces a figure of that name only if it has
+A script can give its figure's name and look, which flags override: figure leader-crash view=ring,logs speed=0.5
+Otherwise a figure is named after its title. With -dir, the command replaces a figure of that name only if it has
 the same run and look, or comes from the same FILE as last time. It replaces no file that you have edited. With -o, it
 replaces no file at all. -replace lifts these limits.
 With -dir, it prints a snippet for each figure, to paste into your article. For a site generator, -path says where the
@@ -80,7 +81,7 @@ func newExportFlags(o *exportOptions) *pflag.FlagSet {
 	f.StringVar(&o.Theme, "theme", "", "color `THEME` of the image: "+strings.Join(export.Themes, ", "))
 	f.StringVar(&o.dir, "dir", "", "write the pages (html) of several runs to `DIR`")
 	f.StringVarP(&o.outFile, "output", "o", "", "write to `FILE`, in the format of its extension")
-	f.StringVar(&o.name, "name", "", "`NAME` of a page's files, and of its id (default: from the title)")
+	f.StringVar(&o.name, "name", "", "`NAME` of a page's files, and of its id (default: from the script's line \"figure\", or the title)")
 	f.BoolVar(&o.replace, "replace", false, "replace another figure of that name, or files that you have edited")
 	f.StringVar(&o.publicPath, "path", "",
 		"`PATH` of -dir on the published site, such as /blog/figures (default: beside the article)")
@@ -121,7 +122,9 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 		return err
 	}
 
-	o.applyLinkDefaults(src.look)
+	if src.isLink || o.Format != "json" { // a script's line "figure" is no part of its run, so it must not change a digest
+		o.applyLinkDefaults(src.look)
+	}
 	o.Lang = poster.Language(src.look.Lang, &src.recording.Script)
 	exported, err := export.Make(ctx, &src.recording.Script, o.endOf(src), o.Options)
 	switch {
@@ -148,7 +151,7 @@ func (o *exportOptions) endOf(s *source) consensus.Time {
 		end += consensus.Second // the reader has yet to see what comes of the last line
 	}
 
-	for _, text := range []string{o.From, o.Until} {
+	for _, text := range []string{cmp.Or(o.From, s.look.T), cmp.Or(o.Until, s.look.Until)} {
 		if moment, err := playback.ParseNamedMoment(text, script.Markers); err == nil && (moment.Event >= 0 || moment.T > end) {
 			return s.endTime()
 		}

@@ -160,8 +160,8 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	author.Click("#draft-part-feed")
 	author.pick("#draft-speed", "2")
 	author.Wait(`document.querySelector("#draft-command").value.includes("speed=2")`)
-	raft := strings.Fields(author.value("#draft-command"))[4]
-	captionLink, _, _ := strings.Cut(author.value("#draft-command-links"), "\n")
+	raft := strings.TrimSuffix(strings.TrimPrefix(author.value("#draft-command"), "parley export "), " -dir figures")
+	captionLink, _, _ := strings.Cut(author.value("#draft-links"), "\n")
 	author.Leave()
 	local.Kill()
 
@@ -187,8 +187,8 @@ func TestExtendedPostInVitePress(t *testing.T) {
 	}
 
 	paxos := `-view flow "` + filepath.Join(checkout, "web/app/figure/testdata/lost-accept.txt") + `"`
-	post := "# Post\n\n" + shell(strings.Replace(export, "LINK", raft, 1)) + "\n" + captionLink + "\n\n"
-	post += shell(strings.Replace(export, "LINK", paxos, 1)) + strings.Repeat("\nA paragraph.\n", 30)
+	post := "# Post\n\n" + shell(strings.Replace(export, "FIGURE", raft, 1)) + "\n" + captionLink + "\n\n"
+	post += shell(strings.Replace(export, "FIGURE", paxos, 1)) + strings.Repeat("\nA paragraph.\n", 30)
 	post += "\n**" + strings.Replace(pageLink, "NAME", "mine", 1) + "**\n"
 	const icon = `transformHead: () => [["link", {rel: "icon", href: "data:,"}]],`
 	must(os.CopyFS(dir, fstest.MapFS{

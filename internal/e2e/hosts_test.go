@@ -40,7 +40,7 @@ func TestExtendedExportedFigureInABlog(t *testing.T) {
 		return "/" + name
 	}
 
-	// The figure's id comes from its title, from a default title, or from its scenario.
+	// The figure's id comes from its title, from its digest, or from its scenario.
 	const id = "figure-raft-leader-crash"
 	site := Serve(t)
 	author := New(t, site)
@@ -51,11 +51,11 @@ func TestExtendedExportedFigureInABlog(t *testing.T) {
 	author.WaitFor("#draft-preview iframe.ready")
 
 	var snippet string
-	for _, c := range []struct{ title, id string }{{"一次选举", "figure-一次选举"}, {"", "figure-raft-seed"}, {"The leader crashes", id}} {
+	for _, c := range []struct{ title, id string }{{"一次选举", "figure-一次选举"}, {"", "figure-run-"}, {"The leader crashes", id}} {
 		author.pick("#draft-title", c.title)
-		author.Wait(`document.querySelector("#draft-command-links").value.includes(` + quote(c.id) + `)`)
+		author.Wait(`document.querySelector("#draft-links").value.includes(` + quote(c.id) + `)`)
 		snippet = shell(author.value("#draft-command"))
-		publish("post.html", snippet+author.value("#draft-command-links"))
+		publish("post.html", snippet+author.value("#draft-links"))
 		shell("parley check post.html")
 	}
 	author.Leave()

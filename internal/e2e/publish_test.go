@@ -106,7 +106,7 @@ func TestExtendedFigureOutlivesItsLocalServer(t *testing.T) {
 		reader.visit(serveArticle(t, map[string]string{
 			"index.html": articleHead + `<script>` + hearFigures + `</script>` + strings.ReplaceAll(siteHTML, local.URL, site.URL),
 		}))
-		const id = "one-server-at-a"
+		const id = "figure-one-server-at-a-time-is-not-enough"
 		reader.Wait(`document.images[0].naturalWidth > 0 && document.getElementById("` + id + `").shadowRoot !== null`)
 		reader.Click(`[data-parley-goto^="` + id + `#"]`)
 		reader.Wait(heard(id, "marker") + `.at(-1)?.caption === ` + quote(lastCaption) + ` ||

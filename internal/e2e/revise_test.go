@@ -79,7 +79,7 @@ func (p *Page) insertCaption(caption string) {
 }
 
 // editorFields is an expression for all that the author has chosen and typed in the editor.
-const editorFields = `[...document.querySelectorAll(".draft :is(input, select, textarea)[data-do]")]
+const editorFields = `[...document.querySelectorAll(".draft :is(input, select, textarea)[data-do]:not(#draft-replace)")]
 	.map((field) => field.dataset.do + "=" + (field.type === "checkbox" ? field.checked : field.value)).join("\n")`
 
 // expectFields waits for the editor, and compares its fields.
@@ -108,7 +108,7 @@ func TestExtendedAuthorRevisesAPost(t *testing.T) {
 	author.Click("#draft-part-logs")
 	author.Wait(`document.querySelector("#draft-command").value.includes("logs")`)
 	firstSnippet := author.exportFigure(blog.dir)
-	links := strings.Split(strings.TrimSpace(author.value("#draft-command-links")), "\n")
+	links := strings.Split(strings.TrimSpace(author.value("#draft-links")), "\n")
 	lastLink := links[len(links)-1]
 	firstFields := Eval[string](author, editorFields)
 
@@ -134,7 +134,8 @@ func TestExtendedAuthorRevisesAPost(t *testing.T) {
 	if err == nil || !strings.Contains(refusal, "-replace") || !strings.Contains(refusal, "-name") {
 		t.Fatalf("the export of another figure with the same title says %q: %v", refusal, err)
 	}
-	secondSnippet := author.exportFigure(blog.dir, "-name", "second")
+	author.retype("#draft-name", "second")
+	secondSnippet := author.exportFigure(blog.dir)
 
 	// A year later, the author has only the published page.
 	later := New(t, author.Server)

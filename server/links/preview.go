@@ -26,7 +26,7 @@ type previewVariant struct {
 var previews = func() map[string]previewVariant {
 	variants := map[string]previewVariant{}
 	for name, size := range poster.PreviewSizes() {
-		for _, theme := range themes {
+		for _, theme := range []string{"light", "dark"} {
 			for _, lang := range texts.Codes() {
 				variants[name+"-"+theme+"-"+lang+".svg"] = previewVariant{size, theme, lang}
 			}

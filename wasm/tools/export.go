@@ -22,7 +22,7 @@ import (
 // web/static/files.js calls these functions:
 //
 //	parleyMake(frames, order)    makes a file; see makeFile
-//	parleyDraft(frames, site, code, example, static, local, format, look, moment)
+//	parleyDraft(frames, site, code, example, static, local, format, look, moment, fromPage)
 //	                             opens the editor of figures; see figureedit.New. look is a list of [name, value]
 //	parleyEdit(what, value)      changes the figure in the editor; see Draft.HandleCommand
 //
@@ -87,6 +87,9 @@ func openEditor(args []js.Value) any {
 
 	editedFigure.Rasterize = rasterize
 	editedFigure.SetLook(paramsOf(args[7]))
+	if isFromPage := args[9].Bool(); isFromPage {
+		editedFigure.OfferReplacing()
+	}
 	editedFigure.SetStillMoment(consensus.Time(args[8].Float()))
 	editedFigure.IsStatic = args[4].Bool()
 	editedFigure.IsLocal = args[5].Bool()
@@ -105,7 +108,7 @@ func editorState(d *figureedit.Draft) any {
 		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
 		"known": d.HasCompleteSnippet(), "code": d.LinkCode(), "whole": d.OfflineAddress(),
 		"encoding": d.IsEncoding(), "picture": webworker.ArrayOf(d.File), "posterName": d.PosterName(),
-		"format": d.PictureFormat(), "look": d.Look(), "wrong": d.IsWrong(),
+		"format": d.PictureFormat(), "look": d.Look(), "name": d.Name(), "wrong": d.IsWrong(),
 	}
 }
 

@@ -15,6 +15,7 @@ let words = {}; // what is said before there is a form
  * @typedef {object} Opening
  * @property {string} look what the author has chosen before, as a query; "" for the defaults
  * @property {number} moment the time that the page shows, ns
+ * @property {boolean} isFromPage the figure comes straight from its exported page
  * @property {(code: string, look: string, isClosed: boolean) => void} changed is called after each edit, and on closing
  */
 
@@ -216,7 +217,7 @@ async function save() {
         return;
     }
     now.whole || (await keep());
-    const address = now.whole; // the author may edit the figure while the server answers
+    const {whole: address, name} = now; // the author may edit the figure while the server answers
     if (!address) {
         return;
     }
@@ -229,8 +230,7 @@ async function save() {
     }
     const file = await answer.text();
     const html = /<!--.*\n(.*)\n-->/.exec(file)[1];
-    const name = /&lt;a href='(.*?)'/.exec(html)[1];
-    outside.save(name, "text/html", file);
+    outside.save(`${name}.html`, "text/html", file);
     edit(`saved ${address}`, html);
 }
 
@@ -360,5 +360,5 @@ window.parleyDraft = (frames, site, code, example, own, isLocal, format, says, f
     // A server that stores no new runs is of no more use to a figure than a static copy.
     const isStatic = outside.refusesShortLinks || Boolean(document.querySelector("meta[name=parley-relay]"));
     const look = [...new URLSearchParams(from.look)];
-    ask({draft: [frames, site, code, example, isStatic, isLocal, format, look, from.moment]});
+    ask({draft: [frames, site, code, example, isStatic, isLocal, format, look, from.moment, from.isFromPage]});
 };

@@ -19,6 +19,7 @@
 //	partial.go   the cuts of partial connectivity
 //	plugin.go    how scripts name the file of an engine that a user supplies
 //	views.go     what the page can show
+//	figure.go    the name and the look of a script's figure
 //	marker.go    captions
 //	epoch.go     the epochs of a run, as scripts name them
 //	validate.go  what is allowed: in general (Validate), and for one algorithm (ValidateFor)

@@ -22,7 +22,9 @@ func (p *parser) recordSetting(setting string) error {
 }
 
 // settingWords are the words with which a line of the setup can begin, apart from the names of parameters.
-var settingWords = []string{"title", "engine", "machine", "nodes", "clients", "names", "seed", "preset", "option", "off", "stored", "log", "for"}
+var settingWords = []string{
+	"title", "figure", "engine", "machine", "nodes", "clients", "names", "seed", "preset", "option", "off", "stored", "log", "for",
+}
 
 // parseSetting reads the rest of a line that begins with one of settingWords.
 func (p *parser) parseSetting(word string, s *scanner) (err error) {
@@ -36,6 +38,8 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	case "title":
 		script.Title, err = parseText(s.takeRest(), word)
 		err = cmp.Or(err, checkTitle(script.Title))
+	case "figure":
+		_, err = parseFigure(s.takeRest())
 	case "engine":
 		err = setup.parseEngine(s)
 	case "machine":

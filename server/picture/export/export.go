@@ -72,8 +72,8 @@ func (o *Options) Check() error {
 	if _, ok := display.Schemes[o.Theme]; !ok {
 		return fmt.Errorf("-theme must be one of %s, not %q", strings.Join(Themes, ", "), o.Theme)
 	}
-	if o.Detail != "" && !slices.Contains(scene.Details, o.Detail) {
-		return fmt.Errorf("-detail must be one of %s, not %q", strings.Join(scene.Details, ", "), o.Detail)
+	if o.Detail != "" && !slices.Contains(scenario.Details, o.Detail) {
+		return fmt.Errorf("-detail must be one of %s, not %q", strings.Join(scenario.Details, ", "), o.Detail)
 	}
 	for _, n := range []int{o.Width, o.Height} {
 		if n != 0 && (n < web.SizeMin || n > web.SizeMax) {

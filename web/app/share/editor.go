@@ -13,6 +13,7 @@ type EditorRequest struct {
 	Look          string         // see Share.Look
 	Moment        consensus.Time // the moment that the page shows
 	IsOwnRun      bool           // the edited run becomes the visitor's own
+	IsFromPage    bool           // the figure comes straight from its exported page
 	OnEdit        EditHandler
 }
 
@@ -20,10 +21,12 @@ type EditorRequest struct {
 type EditHandler func(linkCode, look string)
 
 // OpenFigureEditor opens the editor of figures, and closes the dialog.
-func (s *Share) OpenFigureEditor(isOwnRun bool) { s.openEditor(isOwnRun, "") }
+func (s *Share) OpenFigureEditor(isOwnRun bool) { s.openEditor(isOwnRun, EditorRequest{}) }
 
 // OpenPictureEditor is like OpenFigureEditor, but the editor shows a picture and saves it as a file.
-func (s *Share) OpenPictureEditor(isOwnRun bool) { s.openEditor(isOwnRun, "svg") }
+func (s *Share) OpenPictureEditor(isOwnRun bool) {
+	s.openEditor(isOwnRun, EditorRequest{PictureFormat: "svg"})
+}
 
 // ReopenFigure opens the editor with the visitor's own run up to a moment. The dialog is shown until the link is ready,
 // and says why if there is none.
@@ -31,18 +34,19 @@ func (s *Share) ReopenFigure(until consensus.Time) {
 	const isOwnRun = true
 	s.openForRun(until, isOwnRun, func() {
 		if s.IsOpen {
-			s.OpenFigureEditor(isOwnRun)
+			s.openEditor(isOwnRun, EditorRequest{IsFromPage: true})
 		}
 	})
 }
 
-func (s *Share) openEditor(isOwnRun bool, pictureFormat string) {
+// openEditor adds the run to a request, and opens the editor with it.
+func (s *Share) openEditor(isOwnRun bool, request EditorRequest) {
 	s.whenRenewed(func() {
 		s.IsOpen = false
-		request := EditorRequest{
-			Frames: s.encodeRun(s.Side()), LinkCode: s.Link.Code + s.Stage.LinkParameter(), ScenarioName: s.ScenarioName(),
-			SiteURL: s.Site(), IsLocal: s.WhyUnreachable() != "", PictureFormat: pictureFormat, Moment: s.player.T(),
-		}
+		request.Frames, request.Moment = s.encodeRun(s.Side()), s.player.T()
+		request.LinkCode, request.ScenarioName = s.Link.Code+s.Stage.LinkParameter(), s.ScenarioName()
+		request.SiteURL, request.IsLocal = s.Site(), s.WhyUnreachable() != ""
+
 		if s.SideIndex == 0 {
 			request.Look = s.Look
 		}

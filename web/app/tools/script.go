@@ -2,6 +2,8 @@ package tools
 
 import (
 	"cmp"
+
+	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
@@ -22,7 +24,7 @@ type ScriptEditor struct {
 	Warnings    []string // the actions that were skipped when Text was last run
 
 	ws      *workspace.Workspace
-	script  string // the run that Text belongs to. While that run is open, Text keeps its comments and layout.
+	script  string // the figure and the run that Text belongs to. While they are open, Text keeps its comments and layout.
 	request uint32 // the latest request for the text of a run
 
 	typed string // what the visitor typed last on this page
@@ -36,24 +38,29 @@ func (e *ScriptEditor) Toggle() {
 	}
 	e.ws.CloseDialogs()
 	e.Open = true
-	if e.script != e.ws.Player.Sides[0].Script {
+	if e.script != e.openScript() {
 		e.ShowRun()
 	}
 }
 
+// openScript returns the line "figure" of the first run, if it has a look, and its recording.
+func (e *ScriptEditor) openScript() string {
+	return scenario.FigureLine(e.ws.Share.Look) + e.ws.Player.Sides[0].Script
+}
+
 // FollowRun updates the text if the run has changed, unless the visitor is editing it.
 func (e *ScriptEditor) FollowRun() {
-	if s := e.ws.Player.Sides[0]; e.Open && !e.IsEdited && e.script != s.Script && !s.IsPending(e.request) {
+	if s := e.ws.Player.Sides[0]; e.Open && !e.IsEdited && e.script != e.openScript() && !s.IsPending(e.request) {
 		e.ShowRun()
 	}
 }
 
 // ShowRun replaces the text with the script of the run. Only the worker can turn disks into readable log lines.
 func (e *ScriptEditor) ShowRun() {
-	script := e.ws.Player.Sides[0].Script
+	figure, script := scenario.FigureLine(e.ws.Share.Look), e.ws.Player.Sides[0].Script
 	e.request = e.check(frame.CheckScript{Text: script}, func(checked frame.ScriptChecked) {
 		e.EarlierText = cmp.Or(e.typed, e.ws.Storage.Load(storageKeyTyped))
-		e.Text, e.script, e.IsEdited = checked.Readable, script, false
+		e.Text, e.script, e.IsEdited = figure+checked.Readable, figure+script, false
 	})
 }
 
@@ -81,8 +88,8 @@ func (e *ScriptEditor) Run() {
 	}
 	e.check(frame.CheckScript{Text: e.Text, ListsSkipped: true}, func(checked frame.ScriptChecked) {
 		if checked.Why == "" {
-			e.script, e.IsEdited = checked.Canonical, false
-			e.ws.OpenEditedScript(e.Text, checked.Canonical)
+			e.script, e.IsEdited = scenario.FigureLine(scenario.FigureOf(e.Text))+checked.Canonical, false
+			e.ws.OpenEditedScript(e.Text)
 			e.Open = !e.ws.Narrow || len(e.Warnings) > 0 // on a phone, the dialog would hide the run
 		}
 	})

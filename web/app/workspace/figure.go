@@ -3,7 +3,6 @@ package workspace
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
@@ -13,14 +12,14 @@ import (
 	"parley/web/texts"
 )
 
-// A figure is a run together with its look. Its exported page holds both, and so does a Version. The look can name the file
-// that an export replaces, so it must never pass to another run.
+// A figure is a run together with its look. Its exported page holds both, and so do a Version and a script with a line
+// "figure".
 
 // OpenFigure opens the run of an exported page as the visitor's own, and then the editor of figures. link and look are
 // the content of the page's elements parley-recording and parley-look, or "" if it has none.
 func (w *Workspace) OpenFigure(link, look string) {
 	switch {
-	case lookParameter(look, "lesson") != "":
+	case scenario.FigureParameter(look, "lesson") != "":
 		w.Refuse(texts.Get("link.file.lesson"))
 	case link == "":
 		w.Refuse(texts.Get("link.file.no-figure"))
@@ -31,19 +30,11 @@ func (w *Workspace) OpenFigure(link, look string) {
 	}
 }
 
-// lookParameter returns the value of a parameter, or "". Of the escapes, it decodes only the comma, because net/url would
-// enlarge the download.
-func lookParameter(look, name string) string {
-	_, rest, _ := strings.Cut("&"+look, "&"+name+"=")
-	value, _, _ := strings.Cut(rest, "&")
-	return strings.ReplaceAll(value, "%2C", ",")
-}
-
 // followFigure is followLink for the page of a figure. The run rests at its end, so that the figure keeps its length.
 func (w *Workspace) followFigure(linked frame.Linked) arrival {
 	w.Player.SetPlaying(false)
 	w.Player.Retarget(&player.Goal{Cursor: linked.End, Frontier: linked.End})
-	_, stage := scenario.SplitViews(lookParameter(w.Share.Look, "view"))
+	_, stage := scenario.SplitViews(scenario.FigureParameter(w.Share.Look, "view"))
 	w.ChosenStage = cmp.Or(stage, scenario.StageRing)
 
 	return arrival{then: func() {
@@ -102,26 +93,12 @@ func (v Version) withCaptions(rec *replay.Recording) Version {
 	return v
 }
 
-// OpenEditedScript is like OpenText, for a text from the script editor, whose canonical form is script. It keeps the look if
-// the text is a revision of the open run, which it is if it has the same setup or the same title.
-func (w *Workspace) OpenEditedScript(text, script string) {
-	open, look := w.Player.Sides[0].Script, ""
-	if clusterOf(script) == clusterOf(open) {
-		look = w.Share.Look
-	} else if title := titleOf(script); title != "" && title == titleOf(open) {
-		// It may also be another post's figure of that title, so the export has to ask before it replaces the file.
-		isName := func(parameter string) bool { return strings.HasPrefix(parameter, "name=") }
-		look = strings.Join(slices.DeleteFunc(strings.Split(w.Share.Look, "&"), isName), "&")
+// OpenEditedScript is like OpenText, for a text from the script editor. A script cannot name the site that its figure links
+// to, so that stays.
+func (w *Workspace) OpenEditedScript(text string) {
+	look := scenario.FigureOf(text)
+	if site := scenario.FigureParameter(w.Share.Look, "site"); site != "" && look != "" {
+		look += "&site=" + site
 	}
 	w.openText(text, nil, look)
-}
-
-// clusterOf returns the setup of a script, without its title and its length.
-func clusterOf(script string) string {
-	return scenario.Edit(script, func(s *scenario.Script) { *s = scenario.Script{Setup: s.Setup} })
-}
-
-func titleOf(script string) (title string) {
-	scenario.Edit(script, func(s *scenario.Script) { title = s.Title })
-	return title
 }

@@ -13,7 +13,7 @@ import (
 	"parley/web/app/workspace"
 )
 
-const postLook = "mode=play&name=post&speed=slow&view=ring%2Clogs"
+const postLook = "name=post&view=ring,logs&mode=play&speed=0.5"
 
 // newAuthor returns a browser whose only tab has a run with a crash.
 func newAuthor(t *testing.T) (*pagetest.Browser, *pagetest.Visitor) {
@@ -213,10 +213,40 @@ func TestAFigureOfAComparisonKeepsItsEdits(t *testing.T) {
 	pagetest.Expect(t, "comparing", p.Player.IsComparing(), true)
 }
 
-func TestAnotherRunOfTheSameTitleGetsNoFileName(t *testing.T) {
+func TestOnlyAPageOpensTheEditorToReplace(t *testing.T) {
 	_, p := newAuthor(t)
 	p.Acted(func() { p.OpenFigure(pagetest.LeaderCrash, postLook) })
-	script := "title " + p.Share.Title + "\nnodes 3\n"
-	p.Acted(func() { p.OpenEditedScript(script, script) })
-	pagetest.Expect(t, "the look", p.Share.Look, strings.Replace(postLook, "name=post&", "", 1))
+	pagetest.Expect(t, "the first editor is from the page", p.EditorRequest().IsFromPage, true)
+	pagetest.Expect(t, "the next one", openEditor(p).IsFromPage, false)
+}
+
+func TestAScriptHasItsFigure(t *testing.T) {
+	const site = "&site=https://parley.example"
+	_, p := newAuthor(t)
+	p.Acted(func() { p.OpenFile("figure intro view=ring,logs loop\nnodes 3\n") })
+	editor := openEditor(p)
+	pagetest.Expect(t, "the look", editor.Look, "name=intro&view=ring,logs&loop=1")
+
+	p.Acted(p.ScriptEditor.Toggle)
+	p.Acted(p.ScriptEditor.Toggle)
+	code, _, _ := strings.Cut(editor.LinkCode, "&")
+	p.Acted(func() { editor.OnEdit(code, "view=flow&name=intro"+site) })
+	p.Acted(p.ScriptEditor.Toggle)
+	pagetest.Contains(t, "the script", p.ScriptEditor.Text, "figure intro view=flow\n")
+
+	p.ScriptEditor.Edit(strings.Replace(p.ScriptEditor.Text, "intro", "second", 1))
+	p.Acted(p.ScriptEditor.Run)
+	pagetest.Expect(t, "the look of the edited script", p.Share.Look, "name=second&view=flow"+site)
+}
+
+func TestAPageThatWasDroppedWhileLoadingKeepsItsEnd(t *testing.T) {
+	_, author := newAuthor(t)
+	author.Pass(300 * consensus.Millisecond)
+	code := captioned(t, openEditor(author), "one")
+
+	_, p := newAuthor(t)
+	p.Acted(func() { p.OpenFigure(code, postLook) })
+	p.ContinueFrom(50*consensus.Millisecond, 50*consensus.Millisecond, true /* playing */)
+	p.Play(20 * consensus.Second)
+	pagetest.Expect(t, "the figure's run", openEditor(p).LinkCode, code)
 }

@@ -2,6 +2,7 @@
 // program wasm/tools runs it in a worker, so the page does not contain it. draft.js shows its form.
 //
 //	draft.go     the figure, and what the author does to it ([Draft.HandleCommand])
+//	name.go      the figure's name, and whether its command replaces another
 //	look.go      the look as a query, in which the page keeps it
 //	caption.go   captions: they are the markers of the recording
 //	typed.go     texts that the author types, and those that are too long

@@ -81,7 +81,7 @@ func TestAStaticSiteSuppliesThePosterThatAServerWouldDraw(t *testing.T) {
 		if base64.StdEncoding.EncodeToString(d.File) != pictures[1][1] {
 			t.Errorf("after %q, the file differs from the inline poster", edit)
 		}
-		if got := d.Snippet(); len(got) > 1500 || !strings.Contains(got, `<img src="./`+d.elementID()+`.svg"`) {
+		if got := d.Snippet(); len(got) > 1500 || !strings.Contains(got, `<img src="./`+d.Name()+`.svg"`) {
 			t.Errorf("after %q and saving the poster, the snippet is %s", edit, got)
 		}
 	}
@@ -231,17 +231,6 @@ func TestTheMainButtonGivesWhatReadersCanLoad(t *testing.T) {
 	}
 }
 
-func TestCaptionLinksComeOnlyWithASnippetThatObeysThem(t *testing.T) {
-	d := newDraft(t)
-	d.HandleCommand("suggest", "")
-	for format, want := range map[string]bool{"html": true, "mdx": true, "markdown": false, "iframe": false, "script": false} {
-		d.HandleCommand("form", format)
-		if got := strings.Contains(d.Form(), `id="draft-links"`); got != want {
-			t.Errorf("%s has links to captions: %t, want %t", format, got, want)
-		}
-	}
-}
-
 func TestAFigureEndsWithinItsRun(t *testing.T) {
 	d := newDraft(t)
 	d.original.End = 99_999_000
@@ -251,18 +240,7 @@ func TestAFigureEndsWithinItsRun(t *testing.T) {
 	}
 }
 
-func TestTheIDOfAFigure(t *testing.T) {
-	d := newDraft(t)
-	for title, want := range map[string]string{"Raft：选举": "raft-选举", "": "run-" + d.original.Digest.String()[:6]} {
-		d.HandleCommand("title", title)
-		if d.elementID() != want {
-			t.Errorf("with the title %q the ID is %q", title, d.elementID())
-		}
-	}
-}
-
-func TestFiguresOfOneRunHaveTheirOwnIDsAndLinks(t *testing.T) {
-	ids := map[string]bool{}
+func TestFiguresOfOneRunHaveTheirOwnLinks(t *testing.T) {
 	for _, c := range []struct{ command, value, linkEnd string }{
 		{"speed", "2", ")"}, {"part flow", "yes", "&view=flow)"}, {"t", "50ms", "&t=50ms)"}, {"t", "60ms", "&t=60ms)"}, {"until", "60ms", "&until=60ms)"},
 	} {
@@ -270,10 +248,6 @@ func TestFiguresOfOneRunHaveTheirOwnIDsAndLinks(t *testing.T) {
 		d.HandleCommand("title", "One run")
 		d.HandleCommand("form", "markdown")
 		d.HandleCommand(c.command, c.value)
-		if ids[d.elementID()] {
-			t.Errorf("with %s %s, the ID %q is repeated", c.command, c.value, d.elementID())
-		}
-		ids[d.elementID()] = true
 		if got := d.Snippet(); !strings.HasSuffix(got, "/#"+d.LinkCode()+c.linkEnd) {
 			t.Errorf("with %s %s, the Markdown is %s", c.command, c.value, got)
 		}
@@ -296,7 +270,7 @@ func TestTheExportCommandHasTheWholeFigure(t *testing.T) {
 	}
 	d.HandleCommand("short "+d.LinkCode(), "abcdefghijk") // a short link would need the server
 
-	want := `parley export -format html &#34;/embed?view=flow&amp;t=30ms&amp;until=90ms&amp;mode=play&amp;detail=rounds#` + d.LinkCode() + `&#34; -dir figures<`
+	want := `parley export -name mine &#34;/embed?view=flow&amp;t=30ms&amp;until=90ms&amp;mode=play&amp;detail=rounds#` + d.LinkCode() + `&#34; -dir figures<`
 	for _, d.IsStatic = range []bool{false, true} {
 		if !strings.Contains(d.Form(), want) {
 			t.Errorf("the form lacks the command, or it is wrong: %s", d.ExportCommand())

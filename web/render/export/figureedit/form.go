@@ -80,8 +80,8 @@ func (d *Draft) Form() string {
 		exports = d.pageSection("draft.copy") + d.snippetSection("draft.copy.site")
 	}
 
-	return d.header("draft.title", mainButton) + d.localSection() + d.partsSection() + d.previewSection() + d.rangeSection() +
-		d.captionsSection() + d.lookSection() + exports
+	return d.header("draft.title", mainButton) + d.localSection() + d.nameSection() + d.partsSection() + d.previewSection() +
+		d.rangeSection() + d.captionsSection("") + d.lookSection() + exports + d.linksSection()
 }
 
 // localSection returns the notice that readers cannot reach this site, or "" if they can.
@@ -176,7 +176,7 @@ func (d *Draft) rangeSection() string {
 	html += dropDown("t", texts.Get("draft.from"), look.T, from) + dropDown("until", texts.Get("draft.to"), look.Until, to)
 	if scene.HasFlow(d.look.View) && d.pictureFormat != "gif" {
 		details := []choice{{"", texts.Get("draft.detail.auto")}}
-		for _, detail := range scene.Details {
+		for _, detail := range scenario.Details {
 			details = append(details, choice{detail, texts.Get("draft.detail." + detail)})
 		}
 		html += dropDown("detail", texts.Get("draft.detail"), d.detail, details)
@@ -187,12 +187,15 @@ func (d *Draft) rangeSection() string {
 	return html + `</section>`
 }
 
-// captionsSection returns the fields for the title and the captions.
-func (d *Draft) captionsSection() string {
-	html := fillHTML(`<section><h3>{draft.captions}</h3>
-<label class="row"><span>{share.run-title}</span>`+
-		`<input type="text" id="draft-title" data-do="title"`+invalidAttribute(d.title, scenario.TitleMax)+` autocomplete="off" value="{title}"></label>
-<p class="aside">{draft.captions.says}</p><ol>`, "title", texts.Say(d.title))
+// titleField returns the field for the title.
+func (d *Draft) titleField() string {
+	return fillHTML(`<label class="row"><span>{share.run-title}</span><input type="text" id="draft-title" data-do="title"`+
+		invalidAttribute(d.title, scenario.TitleMax)+` autocomplete="off" value="{title}"></label>`, "title", texts.Say(d.title))
+}
+
+// captionsSection returns the fields for the captions, after the HTML of other fields.
+func (d *Draft) captionsSection(otherFields string) string {
+	html := fillHTML(`<section><h3>{draft.captions}</h3>`) + otherFields + fillHTML(`<p class="aside">{draft.captions.says}</p><ol>`)
 	for i, caption := range d.captions {
 		unseen := ""
 		if !d.isCaptionShown(i) {
@@ -262,18 +265,19 @@ func (d *Draft) snippetSection(titleKey string) string {
 	if !d.usesServer() && d.snippetFormat != "iframe" && d.snippetFormat != scriptFormat {
 		html += fillHTML(`<button type="button" data-page="poster">{draft.poster}</button>`)
 	}
-	return html + d.linksField("draft-links", "draft.links.says", d.unlessWrong(d.CaptionLinks)) + `</section>`
+	return html + `</section>`
 }
 
-// linksField returns a field with links to the captions, or "" if there are none. Its note says which figure they control.
-func (d *Draft) linksField(id, noteKey, links string) string {
+// linksSection returns the field with links to the captions, or "" if there are none.
+func (d *Draft) linksSection() string {
+	links := d.unlessWrong(d.CaptionLinks)
 	if links == "" {
 		return ""
 	}
-	return fillHTML(`<h3 class="links">{draft.links}</h3><p class="aside" id="{id}-note">{note}</p>
-<textarea id="{id}" readonly rows="4" spellcheck="false" aria-label="{draft.links}" aria-describedby="{id}-note">{links}</textarea>
-<button type="button" data-page="copy {id}">{copy}</button>`,
-		"id", id, "note", texts.Get(noteKey), "links", links, "copy", d.copyLabel(id, "share.copy"))
+	return fillHTML(`<section><h3>{draft.links}</h3><p class="aside" id="draft-links-note">{draft.links.says}</p>
+<textarea id="draft-links" readonly rows="4" spellcheck="false" aria-label="{draft.links}" aria-describedby="draft-links-note">`+
+		`{links}</textarea><button type="button" data-page="copy draft-links">{copy}</button></section>`,
+		"links", links, "copy", d.copyLabel("draft-links", "share.copy"))
 }
 
 // pageSection returns the ways to publish without a Parley site: the command that exports the figure, the button that
@@ -284,7 +288,6 @@ func (d *Draft) pageSection(titleKey string) string {
 <textarea id="draft-command" readonly rows="3" spellcheck="false" aria-label="{draft.command}">{command}</textarea>
 <button type="button" class="{class}" data-page="copy draft-command">{copy}</button>`, "class", buttonClass(d.IsLocal && d.IsStatic),
 		"command", d.unlessWrong(d.ExportCommand), "copy", d.copyLabel("draft-command", "draft.command.copy"))
-	html += d.linksField("draft-command-links", "draft.command.links", d.unlessWrong(d.ExportLinks))
 	if d.IsStatic {
 		return html + `</section>`
 	}
@@ -293,9 +296,10 @@ func (d *Draft) pageSection(titleKey string) string {
 	html += fillHTML(`<p class="aside links">{draft.whole.says}</p>
 <button type="button" class="{class}" data-page="save">{draft.whole.save}</button>`, "class", buttonClass(d.IsLocal && !isSaved))
 	if isSaved {
-		html += fillHTML(`<p class="aside">{draft.whole.saved}</p>
-<textarea id="draft-saved" readonly rows="4" spellcheck="false" aria-label="{draft.whole.saved}">{saved}</textarea>
+		html += fillHTML(`<p class="aside">{note}</p>
+<textarea id="draft-saved" readonly rows="4" spellcheck="false" aria-label="{note}">{saved}</textarea>
 <button type="button" class="{class}" data-page="copy draft-saved">{copy}</button>`,
+			"note", texts.Get("draft.whole.saved", "file", d.Name()+".html"),
 			"saved", d.savedHTML, "class", buttonClass(d.IsLocal), "copy", d.copyLabel("draft-saved", "share.copy"))
 	}
 	return html + `</section>`

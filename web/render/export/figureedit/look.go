@@ -2,7 +2,6 @@ package figureedit
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"unicode"
 
@@ -10,40 +9,45 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/render/export/snippet"
 	"parley/web/render/model/view"
-	"parley/web/render/picture/scene"
 )
 
-// The values that a figure accepts, although the form does not offer them all.
-var (
-	speeds    = []string{"0.2", "0.5", "2", "5", "10"}
-	languages = []string{"en", "zh"}
-)
-
-// SetLook restores a figure from the parameters of a query that Look returned, or that an exported page holds. It
-// ignores values that are not valid for this run. Without parameters, the figure keeps its defaults.
+// SetLook restores a figure from the parameters of a query that Look returned, or that an exported page or a script holds.
+// It ignores values that are not valid for this run. Without parameters, the figure keeps its defaults.
 func (d *Draft) SetLook(params map[string]string) {
 	if len(params) == 0 {
 		return
 	}
 
-	oneOf := func(name string, known ...string) string {
-		if slices.Contains(known, params[name]) {
-			return params[name]
+	valid := func(attribute string) string {
+		if scenario.CheckLook(attribute, params[attribute]) != nil {
+			return ""
 		}
-		return ""
+		return params[attribute]
 	}
-	d.look = snippet.Look{
-		View: d.validView(params["view"]), T: d.validMoment(params["t"]), Until: d.validMoment(params["until"]),
-		Mode: oneOf("mode", "play"), Speed: oneOf("speed", speeds...), Loop: oneOf("loop", "1"),
-		Theme: oneOf("theme", "light", "dark"), Lang: oneOf("lang", languages...),
+	for _, f := range d.look.Fields() {
+		*f.Value = valid(f.Name)
 	}
-	d.detail = oneOf("detail", scene.Details...)
+	d.detail = valid("detail")
+
+	// The form has the defaults under "".
+	if d.look.Mode == "watch" {
+		d.look.Mode = ""
+	}
+	if d.look.Speed == "1" {
+		d.look.Speed = ""
+	}
+	d.look.View = d.unlessDefaultView(d.look.View)
+
+	d.look.T, d.look.Until = d.validMoment(d.look.T), d.validMoment(d.look.Until)
 	if from, until := d.rangeOf(d.look); from >= until {
 		d.look.T, d.look.Until = "", ""
 	}
 
-	if name := params["name"]; isSafeInShells(name) {
-		d.pageName = name
+	if scenario.CheckFigureName(params["name"]) == nil {
+		d.name = params["name"]
+	}
+	if isPlainAddress(params["site"]) {
+		d.homeURL = params["site"]
 	}
 }
 
@@ -53,11 +57,20 @@ func (d *Draft) Look() string {
 	if look.View == "" { // otherwise the query could be empty, and the figure would reopen with the page's stage
 		look.View = string(view.Stages(d.run)[0])
 	}
-	attributes := d.withDetail(look.Attributes())
-	if d.pageName != "" {
-		attributes = append(attributes, snippet.Attribute{Name: "name", Value: d.pageName})
+	return d.figureQuery(look, d.name)
+}
+
+// figureQuery returns a query such as scenario.FigureOf does, and adds the site that the figure links to.
+func (d *Draft) figureQuery(look snippet.Look, name string) string {
+	attributes := append(d.withDetail(look.Attributes()), []snippet.Attribute{{Name: "name", Value: name}, {Name: "site", Value: d.homeURL}}...)
+
+	var params []string
+	for _, a := range attributes {
+		if a.Value != "" {
+			params = append(params, a.Name+"="+a.Value)
+		}
 	}
-	return strings.TrimPrefix(queryOf("", attributes), "?")
+	return strings.Join(params, "&")
 }
 
 // withDetail appends the detail of stills, if the author has chosen one.
@@ -68,16 +81,8 @@ func (d *Draft) withDetail(attributes []snippet.Attribute) []snippet.Attribute {
 	return append(attributes, snippet.Attribute{Name: "detail", Value: d.detail})
 }
 
-// validView returns the known parts of a list, or the run's default if there are none.
-func (d *Draft) validView(list string) string {
-	var parts []string
-	for part := range strings.SplitSeq(list, ",") {
-		if slices.Contains(scenario.Views[:], part) && !slices.Contains(parts, part) {
-			parts = append(parts, part)
-		}
-	}
-
-	list = strings.Join(parts, ",")
+// unlessDefaultView returns a list of parts, or the value that stands for the run's default if the list is that or empty.
+func (d *Draft) unlessDefaultView(list string) string {
 	defaultView := library.DefaultView(d.scenarioName)
 	if list == "" || defaultView == "" && list == string(view.Stages(d.run)[0]) {
 		return defaultView
@@ -119,11 +124,10 @@ func (d *Draft) shownLook() snippet.Look {
 	return look
 }
 
-// isSafeInShells reports whether a name needs no quotes in the shells of Unix and of Windows, and cannot be taken for a
-// flag or a folder.
-func isSafeInShells(name string) bool {
-	isUnsafe := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_.", r)
+// isPlainAddress reports whether a text is a web address in which no shell expands anything between double quotes.
+func isPlainAddress(text string) bool {
+	isSpecial := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(":/.-_~@[]", r)
 	}
-	return name != "" && name[0] != '-' && name[0] != '.' && !strings.ContainsFunc(name, isUnsafe)
+	return strings.HasPrefix(text, "http") && !strings.ContainsFunc(text, isSpecial)
 }

@@ -160,7 +160,7 @@ func (d *Draft) IsEncoding() bool { return d.animation != nil }
 func (d *Draft) pictureForm() string {
 	html := d.header("draft.picture.title", d.saveButton()) + d.pictureSection() + d.rangeSection() + d.partsSection()
 	if d.barePart() == "" || d.IsWrong() {
-		html += d.captionsSection()
+		html += d.captionsSection(d.titleField())
 	}
 	html += fillHTML(`<section><h3>{draft.look}</h3>`) + dropDown("theme", texts.Get("draft.theme"), d.shownLook().Theme,
 		[]choice{{"light", texts.Get("draft.theme.light")}, {"dark", texts.Get("draft.theme.dark")}})

@@ -3,7 +3,6 @@ package figureedit
 import (
 	"bytes"
 	"encoding/xml"
-	"html"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,28 +33,14 @@ func TestALookKeepsWhatIsValid(t *testing.T) {
 		"t=m9&until=e99999":        "view=ring",
 		"t=30ms&until=5s":          "view=ring&t=30ms",
 		"t=90ms&until=30ms&loop=1": "view=ring&loop=1",
-		"view=x,logs,logs&mode=x&speed=0&theme=<&lang=x&detail=x&name=a;b": "view=logs",
+		"view=node3&mode=watch&speed=1&site=https://博客.example/~me":                "view=node3&site=https://博客.example/~me",
+		"view=x&mode=x&speed=0&theme=<&lang=$x&detail=x&name=a;b&site=http://$(x)": "view=ring",
 	} {
 		d := newDraft(t)
 		d.HandleCommand("suggest", "")
 		d.SetLook(paramsOf(query))
 		if got := d.Look(); got != want {
 			t.Errorf("%s becomes %s, want %s", query, got, want)
-		}
-	}
-}
-
-func TestAFigureFromAPageReplacesThatPage(t *testing.T) {
-	for name, isSafe := range map[string]bool{"old-post_2.1": true, "选举": true, "a b": false, "$(x)": false, "%x%": false, "../a": false, "-a": false} {
-		d := newDraft(t)
-		d.SetLook(map[string]string{"name": name})
-		d.HandleCommand("suggest", "")
-		d.HandleCommand("title", "Another title")
-		if command := d.ExportCommand(); strings.HasSuffix(command, " -name "+name+" -replace") != isSafe || strings.Contains(command, " -replace") != isSafe {
-			t.Errorf("for the page %q, the command is %s", name, command)
-		}
-		if links := html.UnescapeString(d.ExportLinks()); strings.Contains(links, `goto="figure-`+name+"#") != isSafe {
-			t.Errorf("for the page %q, the links are %s", name, links)
 		}
 	}
 }

@@ -11,15 +11,12 @@ import (
 	"parley/web/render/picture/flow"
 )
 
-// Details are the values of Excerpt.Detail other than the default.
-var Details = []string{"messages", "rounds"}
-
 // An Excerpt selects what a still of the message flow shows: the range from T to Until, or with only one of them the
 // start up to that moment, or with neither the whole run.
 type Excerpt struct {
 	T, Until string         // see playback.ParseNamedMoment
 	RunEnd   consensus.Time // where the whole run ends
-	Detail   string         // one of Details; "" folds only as far as the size requires
+	Detail   string         // one of scenario.Details; "" folds only as far as the size requires
 }
 
 // HasFlow reports whether a comma-separated list of views shows the message flow.

@@ -1,0 +1,45 @@
+package figureedit
+
+import (
+	"cmp"
+	"strings"
+
+	"parley/consensus/sim/scenario"
+	"parley/web/render/export/snippet"
+	"parley/web/texts"
+)
+
+// Name returns the name of the figure's files, which also gives the id of its element. It follows the title until the
+// author, a page or a script has chosen one. Without a title, the digest tells the runs of an article apart.
+func (d *Draft) Name() string {
+	if d.name == "" && d.isScenario() {
+		return d.scenarioName
+	}
+
+	const digestDigits = 6
+	return cmp.Or(d.name, snippet.FileName(texts.Say(d.title)), "run-"+d.original.Digest.String()[:digestDigits])
+}
+
+// setName sets the name. A text that is no valid name is converted like a title.
+func (d *Draft) setName(_ int, value string) error {
+	d.name = strings.TrimSuffix(oneLine(value), ".html")
+	if scenario.CheckFigureName(d.name) != nil {
+		d.name = snippet.FileName(d.name)
+	}
+	return nil
+}
+
+// OfferReplacing ticks "Replace" for a figure that has come straight from its page, unless that page's name is not valid.
+func (d *Draft) OfferReplacing() { d.replaces = d.name != "" }
+
+// nameSection returns the fields for the title and the name, and the check box that lets the command replace a figure.
+func (d *Draft) nameSection() string {
+	checked := ""
+	if d.replaces {
+		checked = " checked"
+	}
+	return `<section class="names">` + d.titleField() + fillHTML(`<label class="row"><span>{draft.name}</span>`+
+		`<input type="text" id="draft-name" data-do="name" autocomplete="off" autocapitalize="none" spellcheck="false" value="{name}"></label>
+<label class="check"><input type="checkbox" id="draft-replace" data-do="replace"`+checked+`><span>{replace}</span></label></section>`,
+		"name", d.Name(), "replace", texts.Get("draft.replace", "file", d.Name()+".html"))
+}

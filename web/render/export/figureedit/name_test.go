@@ -1,0 +1,106 @@
+package figureedit
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+)
+
+func TestOneNameGivesTheFilesTheIDAndTheLinks(t *testing.T) {
+	d := newDraft(t)
+	d.HandleCommand("suggest", "")
+	for _, c := range []struct{ command, value, want string }{
+		{"title", "", "run-" + d.original.Digest.String()[:6]},
+		{"title", "Leader crash", "leader-crash"},
+		{"name", "Crash_2.html", "Crash_2"},
+		{"title", "Another title", "Crash_2"},
+		{"name", "$(My figure)", "my-figure"},
+		{"undo", "", "Crash_2"},
+		{"name", "", "another-title"},
+	} {
+		d.HandleCommand(c.command, c.value)
+		d.HandleCommand("short "+d.LinkCode(), "abc")
+		d.HandleCommand("saved "+d.OfflineAddress(), "<div>")
+
+		form := d.Form()
+		for _, text := range [][2]string{
+			{d.ExportCommand(), "parley export -name " + c.want + ` "`},
+			{d.OfflineAddress(), "name=" + c.want},
+			{d.PosterName(), c.want + ".svg"},
+			{d.Snippet(), `id="figure-` + c.want + `"`},
+			{d.CaptionLinks(), `goto="figure-` + c.want + "#"},
+			{form, `value="` + c.want + `"`},
+			{form, "replace the figure in " + c.want + ".html"},
+			{form, "expects the file " + c.want + ".html"},
+		} {
+			if !strings.Contains(text[0], text[1]) {
+				t.Errorf("after %s %q, %q is missing from %.200s", c.command, c.value, text[1], text[0])
+			}
+		}
+		if listed, want := strings.Count(form, "data-parley-goto"), len(d.captions); listed != want {
+			t.Errorf("the form has %d links for %d captions", listed, want)
+		}
+	}
+}
+
+func TestReplaceLastsOnlyWhileTheFigureKeepsItsNameAndTitle(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		edits    []string // each a command, a colon and a value
+		replaces bool
+	}{
+		{"post", nil, true},
+		{"post (1)", nil, false},
+		{"post", []string{"suggest:", "part logs:yes", "name:post", "undo:"}, true},
+		{"post", []string{"replace:"}, false},
+		{"post", []string{"title:Other"}, false},
+		{"post", []string{"name:other"}, false},
+		{"post", []string{"name:other", "name:post"}, false},
+		{"post", []string{"title:Other", "undo:"}, false},
+		{"post", []string{"name:other", "replace:yes"}, true},
+		{"post", []string{"name:other", "replace:yes", "undo:"}, false},
+	} {
+		d := newDraft(t)
+		d.SetLook(map[string]string{"name": c.name})
+		d.OfferReplacing()
+		for _, edit := range c.edits {
+			command, value, _ := strings.Cut(edit, ":")
+			d.HandleCommand(command, value)
+		}
+
+		isInCommand := strings.Contains(d.ExportCommand(), " -replace ")
+		isTicked := strings.Contains(d.Form(), `data-do="replace" checked`)
+		if isInCommand != c.replaces || isTicked != c.replaces || strings.Contains(d.Look(), "replace") {
+			t.Errorf("%s after %q: the box is ticked: %t; the command is %.50s, and the look %s", c.name, c.edits, isTicked, d.ExportCommand(), d.Look())
+		}
+	}
+}
+
+func TestTheCommandKeepsTheLinkToThePlayground(t *testing.T) {
+	d, reopened := newDraft(t), newDraft(t)
+	d.SetLook(paramsOf("site=https://parley.example/blog"))
+	reopened.SetLook(paramsOf(d.Look()))
+	if command := reopened.ExportCommand(); !strings.Contains(command, ` -site "https://parley.example/blog" `) {
+		t.Errorf("the command is %s", command)
+	}
+}
+
+func TestTheScriptHoldsTheWholeFigure(t *testing.T) {
+	d, reopened := newDraft(t), newDraft(t)
+	for _, edit := range [][2]string{{"name", "选举"}, {"part logs", "yes"}, {"speed", "0.5"}, {"loop", "1"}, {"t", "30ms"}, {"form", "script"}} {
+		d.HandleCommand(edit[0], edit[1])
+	}
+
+	script := d.Snippet()
+	reopened.SetLook(paramsOf(scenario.FigureOf(script)))
+	if reopened.ExportCommand() != d.ExportCommand() {
+		t.Errorf("the script gives %s, want %s", reopened.ExportCommand(), d.ExportCommand())
+	}
+
+	rec, _, err := replay.ReadText(script)
+	if code, _ := rec.Link(); err != nil || code != d.LinkCode() {
+		t.Errorf("the script has another run (%v):\n%s", err, script)
+	}
+}
