@@ -1,12 +1,12 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
 	"io"
 	"os"
+	"strings"
 
 	"parley/cmd/parley/article"
 	"parley/consensus/sim/replay"
@@ -34,24 +34,30 @@ func (inv *invocation) readFile(ctx context.Context, name string) (displayName, 
 		displayName, input = name, f
 	}
 
-	buffered := bufio.NewReader(input)
-	text, err = textfile.Read(buffered, kindOfFile(buffered))
+	beginning, err := io.ReadAll(io.LimitReader(input, article.BeginningSize))
+	if err != nil {
+		return displayName, "", err
+	}
+	var whole io.Reader = bytes.NewReader(beginning)
+	if len(beginning) == article.BeginningSize { // otherwise the input has ended, and a terminal would wait again
+		whole = io.MultiReader(whole, input)
+	}
+
+	text, err = textfile.Read(whole, kindOfFile(beginning))
 	if errors.Is(err, textfile.ErrTooLarge) || errors.Is(err, textfile.ErrNotText) {
 		err = wrongInput(&scriptError{displayName, err})
 	}
 	return displayName, text, err
 }
 
-// kindOfFile tells journals and pages, which may be far longer than scripts, by their first character.
-func kindOfFile(file *bufio.Reader) textfile.Kind {
-	const firstCharacterEnd = 4 // in each encoding, after a byte order mark
-	start, _ := file.Peek(firstCharacterEnd)
+// kindOfFile tells journals and pages, which may be far longer than scripts, by their beginning.
+func kindOfFile(beginning []byte) textfile.Kind {
+	text, _ := textfile.Read(bytes.NewReader(beginning), article.PageFile) // it may end inside a character
 	switch {
-	case bytes.ContainsRune(start, '#'): // a comment may have any character
-	case bytes.ContainsRune(start, '{'):
-		return journalFile
-	case bytes.ContainsRune(start, '<'):
+	case article.LooksLikePage(text):
 		return article.PageFile
+	case strings.HasPrefix(strings.TrimSpace(text), "{"):
+		return journalFile
 	}
 	return scriptFile
 }

@@ -3,6 +3,7 @@ package article
 import (
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
 
 	"golang.org/x/net/html"
@@ -15,6 +16,18 @@ type Exported struct {
 	Link    string // the fragment of the run's full link, without #; "" for a lesson
 	Look    string // the parameters of the figure's address, encoded; a lesson's has "lesson"
 	HomeURL string // the site that the page links to, or ""
+}
+
+// htmlStart matches a first tag, or the line with which a document begins after a site generator's front matter or template
+// tags. No script, recording or journal has such a line. web/static/page/figurefile.js looks for the same line.
+var htmlStart = regexp.MustCompile(`(?im)\A\s*<|^[ \t]*(?:\{[%{#].*[%}#]\}[ \t]*)?<(?:!doctype|html)`)
+
+// BeginningSize is the number of bytes that [LooksLikePage] needs.
+const BeginningSize = 64 << 10
+
+// LooksLikePage reports whether a text is meant for [ReadExported], judging by its beginning.
+func LooksLikePage(text string) bool {
+	return htmlStart.MatchString(text[:min(len(text), BeginningSize)])
 }
 
 // ReadExported reads a page that shares its program, or a single page. It reports whether the page holds a figure.

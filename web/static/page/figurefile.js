@@ -7,7 +7,9 @@
  * @returns {boolean}
  */
 export function isPage(name, text) {
-    return /^\s*<(!doctype\s+html|html)/i.test(text) || (/\.html?$/i.test(name) && /^\s*</.test(text));
+    // A site generator's front matter or template tags may come first, as in cmd/parley/article/exported.go.
+    const documentStart = /^[ \t]*(\{[%{#].*[%}#]\}[ \t]*)?<(!doctype\s+html|html)/im;
+    return documentStart.test(text) || (/\.html?$/i.test(name) && /^\s*</.test(text));
 }
 
 /**

@@ -3,7 +3,7 @@ import {isEngine, readEngine} from "./enginefiles.js";
 import {figureOf, isPage} from "./figurefile.js";
 
 // In bytes.
-const beginningSize = 4096; // enough to tell the kind of a file
+const beginningSize = 64 << 10; // enough to tell the kind of a file, even after front matter
 const textMax = 2 << 20; // as frame.RecordingMax
 const pageMax = 64 << 20; // a single page has about 6 MB
 
