@@ -113,7 +113,7 @@ func TestOtherFilesHideNoMistakeOfALesson(t *testing.T) {
 
 func TestAnUnreadablePageHidesNoOther(t *testing.T) {
 	dir := t.TempDir()
-	writeFiles(t, dir, map[string]string{"a.md": "caf\xe9", "b.md": "fine"})
+	writeFiles(t, dir, map[string]string{"a.md": "caf\xe9 <parley-play src=\"/#s=raft-figure-8\"></parley-play>", "b.md": "fine"})
 	if r := parley("", "check", dir); r.status != statusFailed || strings.Contains(r.stdout, "no errors") {
 		t.Errorf("%+v", r)
 	}

@@ -177,7 +177,7 @@ func (c *Checker) checkGoto(ctx context.Context, p *Page, link Goto, figures map
 func (c *Checker) checkMention(ctx context.Context, p *Page, m *Mention) (*Run, error) {
 	if m.embedsPage() {
 		run, err := c.checkEmbeddedPage(ctx, p, m)
-		if errors.Is(err, errNotFigure) && m.Element == "iframe" && !m.isCover {
+		if errors.Is(err, errNotFigure) && m.Element == "iframe" && m.cover == "" {
 			err = nil // an iframe may show any page
 		}
 		return run, err
@@ -215,10 +215,10 @@ func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*
 		return nil, c.checkLessonExists(lesson)
 	case strings.Contains(u.Path, "/experiments/") && path.Base(u.Path) == "figure.html":
 		return nil, checkSweepCode(u.Fragment)
-	case m.isCover && isWebAddress(m.RawAddress):
-		return c.checkExportedPage(ctx, p, m.RawAddress, m.look)
-	case (m.isCover || path.Ext(u.Path) == ".html") && u.Host == "":
-		return c.checkExportedPage(ctx, p, u.Path, m.look)
+	case m.cover != "" && isWebAddress(m.RawAddress):
+		return c.checkExportedPage(ctx, p, m, m.RawAddress)
+	case (m.cover != "" || path.Ext(u.Path) == ".html") && u.Host == "":
+		return c.checkExportedPage(ctx, p, m, u.Path)
 	}
 	return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
 }

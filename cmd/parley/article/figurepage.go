@@ -1,16 +1,16 @@
 package article
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"net/url"
 
 	"parley/server/picture/offline"
 )
 
-// checkExportedPage checks the run in a page that `parley export` has made. reference is its address in p. look has
-// the attributes of the figure that shows the page.
-func (c *Checker) checkExportedPage(ctx context.Context, p *Page, reference string, look url.Values) (*Run, error) {
+// checkExportedPage checks the run in a page that `parley export` has made. figure is the element of p that shows
+// the page, and reference is the page's address in p.
+func (c *Checker) checkExportedPage(ctx context.Context, p *Page, figure *Mention, reference string) (*Run, error) {
 	exported, err := Load(ctx, resolveReference(p.Name, reference))
 	if err != nil {
 		return nil, fmt.Errorf("read the figure: %w", err)
@@ -24,13 +24,17 @@ func (c *Checker) checkExportedPage(ctx context.Context, p *Page, reference stri
 	if exported.isExportedLesson { // it carries its own files, which were checked before the export
 		return nil, nil
 	}
-	for _, mention := range exported.Mentions {
-		if mention.Element == "meta" {
-			mention.look = look
-			return c.checkMention(ctx, p, &mention)
-		}
+
+	recording := exported.recordingTag()
+	if recording == nil {
+		return nil, fmt.Errorf("%s %w", reference, errNotFigure)
 	}
-	return nil, fmt.Errorf("%s %w", reference, errNotFigure)
+	recording.look = figure.look
+	run, err := c.checkMention(ctx, p, recording)
+	if run == nil {
+		return nil, err
+	}
+	return run, cmp.Or(checkCover(figure, exported, run), checkPosterFile(ctx, p, figure, exported))
 }
 
 // checkWhole returns an error if p is an exported page that is cut short.

@@ -1,7 +1,9 @@
 package article
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -25,25 +27,34 @@ func isWebAddress(name string) bool {
 }
 
 // Load reads and parses the page in a file or at a web address. After a redirect, the page is named by its final address.
+// Only a page with a figure has to be Unicode text.
 func Load(ctx context.Context, name string) (*Page, error) {
 	content, finalName, err := read(ctx, name)
+	if errors.Is(err, textfile.ErrNotText) {
+		// Tags and links are ASCII in every encoding of the web, apart from the zero bytes of UTF-16.
+		ascii := bytes.ToValidUTF8(bytes.ReplaceAll(content, []byte{0}, nil), []byte("\ufffd"))
+		if page := Parse(finalName, ascii); !page.hasFigure() {
+			return page, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
 	return Parse(finalName, content), nil
 }
 
-// read returns the content of a file or a web address, as text, and its name after any redirects.
+// read returns the content of a file or a web address, as text, and its name after any redirects. It also returns
+// them with textfile.ErrNotText.
 func read(ctx context.Context, name string) (content []byte, finalName string, err error) {
 	if isWebAddress(name) {
 		got, err := fetch(ctx, name, PageFile)
-		if err != nil {
+		if err != nil && !errors.Is(err, textfile.ErrNotText) {
 			return nil, "", err
 		}
 		if got.status != http.StatusOK {
 			return nil, "", fmt.Errorf("%s returned %d (%s)", name, got.status, http.StatusText(got.status))
 		}
-		return got.body, got.finalURL.String(), nil
+		return got.body, got.finalURL.String(), err
 	}
 
 	f, err := os.Open(name)
@@ -124,11 +135,11 @@ func fetch(ctx context.Context, address string, kind textfile.Kind) (download, e
 	return download{body, response.StatusCode, response.Request.URL}, err
 }
 
-// readText reads a file. name is used in the error.
+// readText is like textfile.Read. name is used in the error.
 func readText(r io.Reader, name string, kind textfile.Kind) ([]byte, error) {
 	text, err := textfile.Read(r, kind)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		err = fmt.Errorf("%s: %w", name, err)
 	}
-	return []byte(text), nil
+	return []byte(text), err
 }

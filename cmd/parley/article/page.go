@@ -31,8 +31,17 @@ type Page struct {
 	isExported bool // it begins like a page of `parley export`
 	hasEnding  bool // it ends like one
 
+	ownSnippet string // the comment of a single page, with the HTML that shows it in an article
+	openFigure int    // while parsing: the number of the mention, from 1, whose <parley-play> is not closed yet; or 0
+
 	unreadable []Diagnostic // about the tags of figures that do not work
 	indented   []Mention    // what the indented code of Markdown would mention if it were not code
+}
+
+// hasFigure reports whether the page shows a figure, or tries to. A plain link to a run is no figure.
+func (p *Page) hasFigure() bool {
+	isFigure := func(m Mention) bool { return m.isFigure() || m.cover != "" }
+	return p.isExported || len(p.unreadable) > 0 || slices.ContainsFunc(p.Mentions, isFigure)
 }
 
 // Mention is a place in a page that shows a run or leads to one.
@@ -44,7 +53,8 @@ type Mention struct {
 
 	look    url.Values // the lookAttributes of the element
 	address Address    // RawAddress, parsed; empty if it is not the address of a run
-	isCover bool       // the element is the iframe of a single page, and RawAddress is the link in it
+	cover   string     // the srcdoc, if the element is the iframe of a single page; RawAddress is then the link in it
+	poster  string     // the src of the image in a <parley-play>
 }
 
 // isFigure reports whether Parley's own player shows the run, in an article or in an exported page.
@@ -113,9 +123,15 @@ func (p *Page) addElements(content []byte) {
 			if slices.Contains(codeElements, name) {
 				codeDepth = max(0, codeDepth-1)
 			}
+			if name == "parley-play" {
+				p.openFigure = 0
+			}
 			p.hasEnding = p.hasEnding || name == "noscript" // the last element of a figure; a minifier may drop </html>
 		case html.CommentToken: // a single page ends with its licenses
 			p.hasEnding = p.hasEnding && strings.HasSuffix(source, ">")
+			if p.isExported && offline.IsCover(source) {
+				p.ownSnippet = strings.TrimPrefix(source, "<!--")
+			}
 		case html.TextToken:
 			if codeDepth == 0 && !isMarkdown(p.Name) { // addMarkdown knows better what is code
 				p.findEscapedTags(tokenLine, tokenizer.Token().Data)
@@ -141,12 +157,21 @@ func (p *Page) addElement(line int, tag html.Token) {
 	switch tag.Data {
 	case "parley-play":
 		m.look = lookOf(attributes)
+		if tag.Type == html.StartTagToken {
+			p.openFigure = len(p.Mentions) + 1
+		}
 	case "a":
 		m.RawAddress = attributes["href"]
-	case "img": // src is the address
+	case "img":
+		if p.openFigure > 0 {
+			figure := &p.Mentions[p.openFigure-1]
+			figure.poster = cmp.Or(figure.poster, m.RawAddress)
+		}
 	case "iframe":
-		if link := firstLink(attributes["srcdoc"]); link != "" {
-			m.RawAddress, m.isCover = link, offline.IsCover(attributes["srcdoc"])
+		if srcdoc := attributes["srcdoc"]; offline.IsCover(srcdoc) {
+			m.RawAddress, m.cover = firstLink(srcdoc), srcdoc
+		} else if link := firstLink(srcdoc); link != "" {
+			m.Element, m.RawAddress = "a", link
 		}
 	case "script":
 		p.detectParleySite(m.RawAddress)
@@ -225,7 +250,7 @@ func (p *Page) addMention(m Mention) {
 	}
 	var isRun bool
 	m.address, isRun = ParseAddress(m.RawAddress)
-	mayBeFigure := m.Element == "parley-play" || m.isCover || m.Element == "iframe" && isHTML(m.RawAddress)
+	mayBeFigure := m.Element == "parley-play" || m.cover != "" || m.Element == "iframe" && isHTML(m.RawAddress)
 	if isRun || mayBeFigure {
 		p.Mentions = append(p.Mentions, m)
 	}

@@ -16,15 +16,25 @@ import (
 var (
 	errCurlyQuotes = errors.New(`cannot read a figure's tag: it has curly quotes; replace them with straight ones (")`)
 	errUnclosed    = errors.New("cannot read a figure's tag: a quote or the tag is not closed")
+	errBadSpace    = errors.New("cannot read a figure's tag: it lacks a space, or has a no-break space or a similar character; " +
+		"retype its spaces and hyphens")
 	errShownAsText = errors.New("readers see this figure's tag as text; paste it as HTML, on one line and with straight quotes, " +
 		"or mark it as code if it is an example")
 )
 
-// ownTagPattern matches the start of a tag that shows a figure or moves one. A bare <parley-play> is left out, because
-// prose names the element like that. figureTagPattern also matches the iframes that may show a figure.
+// falseSpace matches what looks like a space or like nothing, but is part of a name in HTML. U+FFFD may stand for one
+// in another encoding.
+const falseSpace = `(?:[^\PZ ]|[\v\p{Cf}\x{FFFD}]|&nbsp;|&#160;|&#xa0;)`
+
+// ownTagPattern matches the start of a tag that shows a figure or moves one, even if an editor has changed its spaces or
+// hyphens. A bare <parley-play> is left out, because prose names the element like that. Of the iframes, it matches only that
+// of a single page, by its style. figureTagPattern also matches the other iframes that may show a figure.
 const (
-	ownTagPattern    = `(?i)<parley-play\s[^<>]*=|<[\w-]+\s[^<>]*data-parley-goto\s*=|<iframe\s[^<>]*srcdoc\s*=`
-	figureTagPattern = ownTagPattern + `|<iframe\s[^<>]*(?:\.html|/embed/?[?#])`
+	gapPattern    = `(?:[\s/]|` + falseSpace + `)`
+	ownTagPattern = `(?i)<` + gapPattern + `*parley\p{Pd}play(?:` + gapPattern + `[^<>]*|id|src)=|` +
+		`<[\w-]+` + gapPattern + `[^<>]*data\p{Pd}parley\p{Pd}goto` + gapPattern + `*=|` +
+		`<iframe` + gapPattern + `[^<>]*inset:0[^<>]*srcdoc\s*=`
+	figureTagPattern = ownTagPattern + `|<iframe` + gapPattern + `[^<>]*(?:srcdoc\s*=|\.html|/embed/?[?#])`
 )
 
 var (
@@ -33,6 +43,8 @@ var (
 	leadingFigureTag = regexp.MustCompile(`^(?:` + figureTagPattern + `)`)
 	quotedValue      = regexp.MustCompile(`=\s*(?:"[^"]*"|'[^']*')`)
 	curlyValue       = regexp.MustCompile(`=\s*[“”„‘’«»＂]`)
+	anyValue         = regexp.MustCompile(quotedValue.String() + `|=\s*(?:\{[^}]*\}|[^\s>]*)`)
+	brokenName       = regexp.MustCompile(`(?i)\w` + falseSpace + `|` + falseSpace + `\w|[^\P{Pd}-]|^parley-play(?:id|src)`)
 )
 
 // codeElements are the elements whose text is an example, or is not shown.
@@ -52,6 +64,8 @@ func checkTag(source string) error {
 		return errCurlyQuotes
 	case hasStrays || !strings.HasSuffix(structure, ">"):
 		return errUnclosed
+	case brokenName.MatchString(anyValue.ReplaceAllString(source[1:], " ")):
+		return errBadSpace
 	}
 	return nil
 }
@@ -90,7 +104,7 @@ func (p *Page) addUnreadable(line int, err error) {
 func (p *Page) indentedByAccident() []Mention {
 	return slices.DeleteFunc(slices.Clone(p.indented), func(m Mention) bool {
 		isShown := slices.ContainsFunc(p.Mentions, func(other Mention) bool { return other.RawAddress == m.RawAddress })
-		if isShown || !isHTML(m.RawAddress) || m.Element != "parley-play" && !m.isCover {
+		if isShown || !isHTML(m.RawAddress) || m.Element != "parley-play" && m.cover == "" {
 			return true
 		}
 		_, err := os.Stat(resolveReference(p.Name, m.RawAddress))

@@ -10,6 +10,7 @@ import (
 func TestUnreadableTags(t *testing.T) {
 	const html, markdown, both = "a.html", "a.md", "a.html a.md"
 	const unclosed, curled, text = "a quote or the tag is not closed", "curly quotes", "as text"
+	const spaced = "a no-break space"
 	expand := strings.NewReplacer("RUN", "/s/raft-leader-crash", "END", "</parley-play>")
 	for _, c := range []struct{ names, page, says string }{
 		{both, `<parley-play src=“RUN”>END`, curled},
@@ -25,6 +26,18 @@ func TestUnreadableTags(t *testing.T) {
 		{both, `<a data-parley-goto="a#m1>x</a>`, unclosed},
 		{both, `<div class="wide><parley-play src="RUN">END</div>`, unclosed},
 		{both, `<div><iframe title="A style="border:0" srcdoc="&lt;a href='a.html'&gt;"></iframe></div>`, unclosed},
+		{both, "<parley-play\u00a0src=\"RUN\">END", spaced},
+		{both, "<parley-play src=\"RUN\"\u00a0t=\"m99\">END", spaced},
+		{both, "<parley-play src=\"RUN\" \u3000loop>END", spaced},
+		{both, "<parley-play\u200b src=\"RUN\">END", spaced},
+		{both, "<parley\u2011play src=\"RUN\">END", spaced},
+		{both, `<parley-play&nbsp;src="RUN">END`, spaced},
+		{both, `<parley-playsrc="RUN">END`, spaced},
+		{both, "<a\u00a0data-parley-goto=\"a#m1\">x</a>", spaced},
+		{both, "<a href=\"#a\"\u202fdata-parley-goto=\"a#m1\">x</a>", spaced},
+		{both, "<iframe\u00a0src=\"/embed?s=raft-minority\"></iframe>", spaced},
+		{both, `< parley-play src="RUN">END`, text},
+		{html, `<p>&lt;iframe style="position:absolute;inset:0" srcdoc="…"&gt;</p>`, text},
 		{markdown, "<parley-play id=\"a\"\n\nsrc=\"RUN\">END", text},
 		{markdown, `<parley-play id="a"src="RUN">END`, text},
 		{html, `<p>&lt;parley-play src=&ldquo;RUN&rdquo;&gt;</p>`, text},
@@ -36,6 +49,10 @@ func TestUnreadableTags(t *testing.T) {
 		{both, `<pre><code>&lt;parley-play src=“RUN&gt;</code></pre> The &lt;parley-play&gt; element`, ""},
 		{both, `<!-- <parley-play src="RUN> --><script>"<parley-play src='RUN>"</script>`, ""},
 		{both, `<iframe srcdoc="<a href='https://video.example/a.html'>Play</a>"></iframe><iframe srcdoc="<p>Hello"></iframe>`, ""},
+		{both, `<iframe srcdoc="<h1>Links</h1><a href=about.html>About</a>"></iframe>`, ""},
+		{both, "<parley-play src=\"RUN\" label=\"a\u00a0b – c\" title=a\u00a0b>END", ""},
+		{both, "<parley-player\u00a0src=\"RUN\"><p\u00a0class=\"a\">", ""},
+		{html, `<p>Write &lt;iframe srcdoc="Hello"&gt;</p>`, ""},
 		{html, `<parley-play id="a"src="RUN">END`, ""},
 		{html, `<p>Write &lt;iframe src="demo.html"&gt;</p>`, ""},
 		{markdown, "`<parley-play src=\"RUN>`\n\n    <parley-play src=“RUN”>\n\n```\n<parley-play …\n```\n\\<parley-play src=\"RUN>", ""},
@@ -77,8 +94,8 @@ func TestFigureThatIsIndentedByAccident(t *testing.T) {
 }
 
 func TestLinkInSrcdocIsFollowed(t *testing.T) {
-	page := Parse("a.html", []byte(`<iframe title="A crash" srcdoc="&lt;a href=&quot;missing.html&quot;&gt;Play&lt;/a&gt;"></iframe>`))
-	if mistakes := new(Checker).Check(t.Context(), page); len(mistakes) != 1 || !strings.Contains(mistakes[0].Error(), "missing.html") {
+	page := Parse("a.html", []byte(`<iframe title="A crash" srcdoc="&lt;a href=&quot;https://p.example/#s=missing&quot;&gt;Play&lt;/a&gt;"></iframe>`))
+	if mistakes := new(Checker).Check(t.Context(), page); len(mistakes) != 1 || !strings.Contains(mistakes[0].Error(), `unknown scenario "missing"`) {
 		t.Errorf("the mistakes are %v", mistakes)
 	}
 }

@@ -1,7 +1,9 @@
 package offline
 
 import (
+	"compress/gzip"
 	"encoding/base64"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,4 +41,21 @@ func (f *Figure) embedHTML(fileName string) string {
 // IsCover reports whether the srcdoc of an iframe comes from the line of HTML that shows a single page.
 func IsCover(srcdoc string) bool {
 	return strings.Contains(srcdoc, "DecompressionStream") && strings.Contains(srcdoc, "document.links[0]")
+}
+
+// CoverPictures returns the SVG documents in such a srcdoc, or "" if they cannot be read.
+func CoverPictures(srcdoc string) string {
+	const bytesMax = 16 << 20
+
+	_, rest, _ := strings.Cut(srcdoc, "data:;base64,")
+	encoded, _, _ := strings.Cut(rest, "'")
+	r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(encoded)))
+	if err != nil {
+		return ""
+	}
+	pictures, err := io.ReadAll(io.LimitReader(r, bytesMax))
+	if err != nil {
+		return ""
+	}
+	return string(pictures)
 }
