@@ -7,6 +7,9 @@ import (
 	"testing"
 )
 
+// The longest values of parameters: of a moment or a language, and of the list of parts in the view.
+const wordBytesMax, viewBytesMax = 32, 64
+
 // FuzzParseLook parses any parameters. An accepted look has no characters that are special in HTML, and survives
 // writing and parsing again.
 func FuzzParseLook(f *testing.F) {

@@ -117,6 +117,7 @@ func TestRefusals(t *testing.T) {
 		{&c, "GET", "/s/" + strings.Repeat("x", idLengthMax), "", 404, "does not exist here. If it is new, try again"},
 		{&c, "GET", "/s/" + id + "x.html", "", 404, "does not exist here. If it is new, try again"},
 		{&c, "GET", "/s/" + keepRun(t, h, "run of old") + ".html", "", 422, "recorded with a different version of the algorithm"},
+		{&c, "GET", "/s/" + id + ".html?name=../x", "", 400, "name must have up to 80 letters"},
 		{&c, "GET", "/embed?lang=" + strings.Repeat("x", wordBytesMax+1), "", 400, "A moment must look like"},
 		{&c, "GET", "/embed?view=ring" + strings.Repeat(",ring", viewBytesMax/5+1), "", 400, "The view must be one or more of: ring, logs"},
 		{&c, "GET", "/oembed?url=https://parley.example/%23run%2520one", "", 404, "no run to embed"},

@@ -9,7 +9,7 @@ import (
 
 func TestTheLineFigureIsNoPartOfTheRun(t *testing.T) {
 	const run = "nodes 3\r\nat 1s crash n1\r\n"
-	plain, _ := scenario.Parse(run)
+	plain, _ := scenario.ParseCanonical(run)
 
 	for line, want := range map[string]string{
 		"figure leader-crash":                   "name=leader-crash",
@@ -18,7 +18,7 @@ func TestTheLineFigureIsNoPartOfTheRun(t *testing.T) {
 		"# figure old":                          "",
 	} {
 		text := line + "\r\n" + run
-		script, err := scenario.Parse(text)
+		script, err := scenario.ParseCanonical(text)
 		if err != nil || script.String() != plain.String() {
 			t.Errorf("with %q, the script is %q, %v", line, script.String(), err)
 		}
@@ -43,7 +43,7 @@ func TestAWrongLineFigureIsRefused(t *testing.T) {
 		"figure a\nfigure b":           "already set on line 1",
 		"at 1s crash n1\nfigure later": "before the first action",
 	} {
-		if _, err := scenario.Parse(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := scenario.ParseCanonical(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus/catalog"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 )
@@ -99,7 +100,7 @@ func TestTheScriptHoldsTheWholeFigure(t *testing.T) {
 		t.Errorf("the script gives %s, want %s", reopened.ExportCommand(), d.ExportCommand())
 	}
 
-	rec, _, err := replay.ReadText(script)
+	rec, _, err := replay.ReadTextFor(script, catalog.Known())
 	if code, _ := rec.Link(); err != nil || code != d.LinkCode() {
 		t.Errorf("the script has another run (%v):\n%s", err, script)
 	}
