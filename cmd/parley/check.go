@@ -47,6 +47,7 @@ type checkOptions struct {
 	siteURL, posterDir string
 
 	usedPosterNames map[string]bool // in lower case
+	stderr          io.Writer
 }
 
 func newCheckFlags(o *checkOptions) *pflag.FlagSet {
@@ -65,6 +66,7 @@ func (o *checkOptions) run(ctx context.Context, c *invocation) error {
 	}
 	worstStatus := statusOK
 	o.usedPosterNames = map[string]bool{}
+	o.stderr = c.stderr
 	for _, arg := range c.flags.Args() {
 		err := o.checkArgument(ctx, arg, terminalWriter{c.stdout})
 		if ctx.Err() != nil {
@@ -286,13 +288,11 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 		return err
 	}
 
-	folder, err := readOutputFolder(o.posterDir, exportMarker, o.replace)
-	if err != nil {
-		return err
-	}
 	name := claimFileName(o.usedPosterNames, posterName(page, id, run.Title))
-	_, err = folder.write(ctx, map[string][]byte{name + ".svg": svg, name + ".png": png})
-	return err
+	return changeOutputFolder(ctx, o.posterDir, exportMarker, o.replace, o.stderr, func(folder *outputFolder) error {
+		_, err := folder.write(ctx, map[string][]byte{name + ".svg": svg, name + ".png": png})
+		return err
+	})
 }
 
 // posterName joins the name of a page and the id of a figure in it. A figure without an id is named by its title.

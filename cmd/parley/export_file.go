@@ -35,7 +35,7 @@ func (o *exportOptions) chooseFormat(isGiven bool) error {
 }
 
 // writeResult writes an export to the file of -o, or else to standard output. A single file has no marker that could tell
-// whether its user has edited it, so replacing it always takes -replace.
+// whether its user has edited it, so replacing it takes -replace, unless it is a page that is cut short.
 func (o *exportOptions) writeResult(c *invocation, content []byte) error {
 	if o.outFile == "" {
 		_, err := c.stdout.Write(content)
@@ -43,7 +43,8 @@ func (o *exportOptions) writeResult(c *invocation, content []byte) error {
 	}
 
 	if info, err := os.Stat(o.outFile); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !o.replace {
-		if old, _ := os.ReadFile(o.outFile); !bytes.Equal(old, content) {
+		old, _ := os.ReadFile(o.outFile)
+		if isRestored := o.Format == formatPage && isCutShortPage(old); !isRestored && !bytes.Equal(old, content) {
 			return wrongInput(fmt.Errorf("%s exists, so nothing was written; pass -replace to replace it, or choose another name", o.outFile))
 		}
 	}

@@ -1,13 +1,18 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
+	"net/url"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"parley/cmd/parley/article"
+	"parley/server/picture/offline"
 	"parley/web/render/export/snippet"
 )
 
@@ -17,13 +22,11 @@ const exportMarker = ".parley-export"
 // phonePosterSuffix follows a figure's name in that of its narrow poster.
 const phonePosterSuffix = ".phone.svg"
 
+// sharedSiteFiles are the files of the site that a folder has once, for all its figures.
+var sharedSiteFiles = []string{"embed.js", "licenses.txt"}
+
 // savePages writes figures to the folder of -dir, and prints the HTML for each.
 func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []*namedFigure) error {
-	folder, err := readOutputFolder(o.dir, exportMarker, o.replace)
-	if err != nil {
-		return err
-	}
-
 	files := map[string][]byte{}
 	usedNames := map[string]bool{}
 	for _, figure := range figures {
@@ -31,17 +34,19 @@ func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []
 		if err := addPageFiles(files, figure); err != nil {
 			return err
 		}
-		if err := claimPage(folder, figure, files[figure.pageName()]); err != nil {
-			return err
-		}
 	}
 
-	replaced, err := folder.write(ctx, files)
+	var notes []string
+	err := changeOutputFolder(ctx, o.dir, exportMarker, o.replace, c.stderr, func(folder *outputFolder) (err error) {
+		notes, err = writeFigures(ctx, folder, figures, files)
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	for _, file := range replaced {
-		fmt.Fprintln(c.stderr, "Replaced", file)
+
+	for _, note := range notes {
+		fmt.Fprintln(c.stderr, note)
 	}
 	for i, figure := range figures {
 		if i > 0 {
@@ -52,19 +57,51 @@ func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []
 	return nil
 }
 
+// writeFigures writes the files of figures. It returns a line for each file that it replaced, and each caption that moved.
+func writeFigures(ctx context.Context, folder *outputFolder, figures []*namedFigure, files map[string][]byte) (notes []string, err error) {
+	captionChanges := map[string][]string{} // by the path of the page
+	for _, figure := range figures {
+		page := folder.path(figure.pageName())
+		old, _ := article.LoadExported(page) // writing the folder reports what is wrong with the file
+		next, _ := article.ReadExported(string(files[figure.pageName()]))
+		if err := claimPage(folder, figure, old, next); err != nil {
+			return nil, err
+		}
+		if old.Link != next.Link {
+			captionChanges[page] = describeCaptionChanges(captionsOf(old), captionsOf(next))
+		}
+	}
+
+	folder.sharedNames = sharedSiteFiles
+	replaced, err := folder.write(ctx, files)
+	for _, file := range replaced {
+		notes = append(notes, "Replaced "+file)
+		for _, change := range captionChanges[file] {
+			notes = append(notes, "warning: "+file+": "+change)
+		}
+	}
+	return notes, err
+}
+
 // claimPage returns an error if the folder has an unrelated figure of the same name. Otherwise it notes in the marker where
-// the figure comes from. page is the figure's new page.
-func claimPage(folder *outputFolder, figure *namedFigure, page []byte) error {
+// the figure comes from. old is what its page holds now, if anything, and next is what it will hold.
+func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Exported) error {
 	name := figure.pageName()
-	old, hasOld := article.LoadExported(folder.path(name)) // writing the folder reports what is wrong with the file
-	next, _ := article.ReadExported(string(page))
+	hasOld := old.Link != "" || isLesson(old)
 
 	source := sourceID(folder.dir, figure.sourceFile)
+	if source == "" && isLesson(next) {
+		source = hashOf([]byte(next.Address()))
+	}
+	oldSource, knowsSource := folder.marker.Sources[name]
 	isFromItsPage := source == sourceID(folder.dir, folder.path(name))
-	isFromItsScript := source != "" && source == folder.marker.Sources[name]
-	isSame := hasOld && old.IsSameFigure(next)
-	if isLesson := next.Link == ""; isLesson { // its page names it, but another folder may have a lesson of that name
-		isSame = isSame && source == folder.marker.Sources[name]
+	isFromItsScript := knowsSource && source == oldSource
+
+	// A lesson's page has only its name, and another folder may have a lesson of that name. If the marker doesn't say
+	// where the lesson came from, the name is all there is to compare.
+	isSame := old.IsSameFigure(next)
+	if isLesson(next) && knowsSource {
+		isSame = isSame && isFromItsScript
 	}
 	if hasOld && !isSame && !isFromItsPage && !isFromItsScript && !folder.mayReplace {
 		return wrongInput(fmt.Errorf(
@@ -78,6 +115,20 @@ func claimPage(folder *outputFolder, figure *namedFigure, page []byte) error {
 		delete(folder.marker.Sources, name)
 	}
 	return nil
+}
+
+func isLesson(page article.Exported) bool {
+	look, _ := url.ParseQuery(page.Look)
+	return page.Link == "" && look.Has("lesson")
+}
+
+// descriptorPath matches the names of a process's open files, such as /dev/stdin.
+var descriptorPath = regexp.MustCompile(`^/dev/stdin$|^/(dev|proc/.+)/fd/`)
+
+// isLastingFile reports whether an argument names a file or a folder that it will also name in the next command. A pipe doesn't.
+func isLastingFile(arg string) bool {
+	info, err := os.Stat(arg)
+	return err == nil && (info.Mode().IsRegular() || info.IsDir()) && arg != "-" && !descriptorPath.MatchString(arg)
 }
 
 // sourceID identifies a file by its path from a folder, which stays the same when the whole site moves. It returns "" for "".
@@ -129,10 +180,22 @@ func addPageFiles(files map[string][]byte, figure *namedFigure) error {
 	files[figure.name+".svg"] = figure.Wide.SVG
 	files[figure.name+phonePosterSuffix] = figure.Narrow.SVG
 
-	for _, name := range []string{"embed.js", "licenses.txt"} {
+	for _, name := range sharedSiteFiles {
 		if files[name], err = figure.ReadSiteFile(name); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// securityPolicyText finds the Content-Security-Policy of a page.
+var securityPolicyText = regexp.MustCompile(`default-src [^"]*`)
+
+// isCutShortPage reports whether a file begins like an exported page, but does not end like one: with a noscript element,
+// and in a single page with a comment.
+func isCutShortPage(content []byte) bool {
+	_, ending, hasEnding := bytes.Cut(content, []byte("</noscript"))
+	endsInComment := bytes.LastIndex(ending, []byte("<!--")) > bytes.LastIndex(ending, []byte("-->"))
+	isWhole := hasEnding && bytes.Contains(ending, []byte(">")) && !endsInComment
+	return !isWhole && offline.IsSecurityPolicy(string(securityPolicyText.Find(content)))
 }

@@ -17,7 +17,10 @@ type marker struct {
 	// It has none if the marker was of version 1.
 	Files map[string][]string `json:"files"`
 	// Sources has, for the page of a figure, the hash of the path from the folder to the file that it was exported from.
+	// For a lesson that comes with Parley, it has the hash of its address.
 	Sources map[string]string `json:"sources,omitempty"`
+
+	wasRepaired bool // the file had a merge conflict, or what is left of one
 }
 
 const markerVersion = 2
@@ -26,8 +29,16 @@ func newMarker() marker {
 	return marker{Version: markerVersion, Files: map[string][]string{}, Sources: map[string]string{}}
 }
 
-// parseMarker reads a marker. Version 1 is an array with the names of the files.
+// parseMarker reads a marker, and repairs it if a merge has broken it.
 func parseMarker(content []byte) (marker, error) {
+	if json.Valid(content) {
+		return decodeMarker(content)
+	}
+	return repairMarker(content)
+}
+
+// decodeMarker reads the JSON of a marker. Version 1 is an array with the names of the files.
+func decodeMarker(content []byte) (marker, error) {
 	m := newMarker()
 	var names []string
 	if json.Unmarshal(content, &names) == nil {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -13,6 +14,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"parley/server/picture/offline"
 )
 
 // outputFolder is a folder that a command shares with its user. Its [marker] tells the command's files from those that the
@@ -23,10 +26,12 @@ type outputFolder struct {
 	dir, markerName string
 	marker          marker
 	hasMarker       bool
-	mayReplace      bool // -replace: the user's files get no protection
+	mayReplace      bool     // -replace: the user's files get no protection
+	sharedNames     []string // files whose edits even -replace keeps, while there is nothing new for them
+	kept            []string // the paths of the edited files that an update has left alone
 }
 
-// readOutputFolder reads the marker of a folder. Neither has to exist.
+// readOutputFolder reads the marker of a folder. Neither has to exist. To write the folder, use [changeOutputFolder].
 func readOutputFolder(dir, markerName string, mayReplace bool) (*outputFolder, error) {
 	// filepath.Join cleans its result, so without this, "missing/.." would be checked as one folder and written as another.
 	f := &outputFolder{dir: filepath.Clean(dir), markerName: markerName, marker: newMarker(), mayReplace: mayReplace}
@@ -65,8 +70,8 @@ func (f *outputFolder) mirror(ctx context.Context, files map[string][]byte) erro
 	return err
 }
 
-// update writes files and deletes the stale ones. If that would destroy a file of the user, it changes nothing.
-// An interrupted update can be repeated.
+// update writes files and deletes the stale ones. An edited file stays if there is nothing new for it. If the update would
+// destroy a file of the user, it changes nothing. An interrupted update can be repeated.
 func (f *outputFolder) update(ctx context.Context, files map[string][]byte, stale []string) (replaced []string, err error) {
 	if err := os.MkdirAll(f.dir, 0o755); err != nil {
 		return nil, err
@@ -145,6 +150,11 @@ func (f *outputFolder) planWrites(root *os.Root, files map[string][]byte) (chang
 				f.path(name), withoutPath(err)))
 		case bytes.Equal(old, files[name]):
 			continue
+		case f.isDamaged(name, old, files[name]):
+			replaced = append(replaced, f.path(name))
+		case f.keepsEdits(name, old, files[name]):
+			f.kept = append(f.kept, f.path(name))
+			continue
 		default:
 			if err := f.checkUnedited(name, old); err != nil {
 				return nil, nil, err
@@ -154,6 +164,36 @@ func (f *outputFolder) planWrites(root *os.Root, files map[string][]byte) (chang
 		changed = append(changed, name)
 	}
 	return changed, replaced, nil
+}
+
+// isDamaged reports whether a file, which differs from its next content, is broken rather than edited.
+func (f *outputFolder) isDamaged(name string, old, next []byte) bool {
+	if offline.IsSharedScript(name) { // its name has the hash of its content
+		return true
+	}
+	_, isOwn := f.marker.Files[name]
+	isBeginningOfNext := bytes.HasPrefix(next, old) && len(old) < len(bytes.TrimSpace(next))
+	return isOwn && (isBeginningOfNext || isCutShortPage(old))
+}
+
+// keepsEdits reports whether a file has been edited, and stays because the command would write the same as last time.
+func (f *outputFolder) keepsEdits(name string, old, next []byte) bool {
+	if f.mayReplace && !slices.Contains(f.sharedNames, name) {
+		return false
+	}
+	// If the marker has two hashes, the edits may have been made to the other content.
+	hash := hashOf(next)
+	return slices.Equal(f.marker.Files[name], []string{hash}) && hashOf(old) != hash
+}
+
+// printNotes tells the user what an update has done with the marker and with edited files.
+func (f *outputFolder) printNotes(stderr io.Writer) {
+	if f.marker.wasRepaired {
+		fmt.Fprintln(stderr, "Repaired", f.path(f.markerName))
+	}
+	if len(f.kept) > 0 {
+		fmt.Fprintf(stderr, "Kept the edits in %s (to get the original back, delete the file and run this again)\n", strings.Join(f.kept, ", "))
+	}
 }
 
 // planDeletions returns those of the stale files that have to be deleted.

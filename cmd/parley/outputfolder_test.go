@@ -205,3 +205,21 @@ func TestExportReplacesOnlyItsOwnFiles(t *testing.T) {
 		t.Errorf("the second export: %+v", r)
 	}
 }
+
+func TestASiteKeepsAnEditWhileThereIsNothingNew(t *testing.T) {
+	dir := t.TempDir()
+	mustPublish(t, dir, "1", "index.html")
+	writeFiles(t, dir, map[string]string{"index.html": "mine"})
+	mustPublish(t, dir, "1", "index.html", "new")
+	mustHold(t, dir, map[string]string{"index.html": "mine", "new": "1"})
+
+	// After an interruption, it is unknown which content was edited.
+	writeFiles(t, dir, map[string]string{"index.html": "1"})
+	if err := publish(canceled(t), dir, "2", "index.html", "new"); !errors.Is(err, errInterrupted) {
+		t.Fatal(err)
+	}
+	writeFiles(t, dir, map[string]string{"index.html": "mine"})
+	if publish(t.Context(), dir, "2", "index.html", "new") == nil {
+		t.Error("the edit was taken for one of the new content")
+	}
+}

@@ -95,6 +95,8 @@ func TestAnExportKeepsEditedFiles(t *testing.T) {
 	page := textOfFile(t, "figures/the-fix.html")
 	writeFiles(t, ".", map[string]string{"post.html": post, "figures/the-fix.html": page + "<p>Mine</p>\n"})
 
+	exportFigure("figures/the-fix.html").mustMatch(t, statusOK, `Kept the edits in figures.the-fix\.html`)
+	writeFiles(t, ".", map[string]string{"a.txt": firstPost + "at 300ms mark Third.\n"})
 	mustRefuse(t, func() result { return exportFigure("a.txt") }, `the-fix\.html has been edited`, "-replace")
 	exportFigure("a.txt", "-replace").mustMatch(t, statusOK, `Replaced .*the-fix\.html`)
 
@@ -103,6 +105,8 @@ func TestAnExportKeepsEditedFiles(t *testing.T) {
 	}
 	posters().mustMatch(t, statusOK, "no errors")
 	writeFiles(t, ".", map[string]string{"posters/post-figure-the-fix.svg": "mine"})
+	posters().mustMatch(t, statusOK, `Kept the edits in posters.post-figure-the-fix\.svg`)
+	exportFigure("b.txt", "-replace").mustMatch(t, statusOK, "Replaced")
 	mustRefuse(t, func() result { return posters() }, `the-fix\.svg has been edited`, "-replace")
 	posters("-replace").mustMatch(t, statusOK, "no errors")
 }
@@ -158,8 +162,8 @@ func TestExportWritesAFile(t *testing.T) {
 		"contradicts":             {"-o", "b.svg", "-format", "png"},
 		"cannot be combined":      {"-o", "b.html", "-dir", "figures"},
 		"m9":                      {"-o", "a.svg", "-replace", "-t", "m9"},
-		`-name must.*"../b"`:      {"-dir", "figures", "-name", "../b"},
-		`-name must.*"b.phone"`:   {"-dir", "figures", "-name", "b.phone"},
+		`-name.*must.*"../b"`:     {"-dir", "figures", "-name", "../b"},
+		`-name.*must.*"b.phone"`:  {"-dir", "figures", "-name", "b.phone"},
 		"expected one LINK":       {"-dir", "figures", "-name", "b", "a.txt"},
 		"-name and -site require": {"-name", "b"},
 	} {

@@ -25,7 +25,8 @@ const siteUsage = `Writes the whole site to DIR as static files. The folder work
 GitHub Pages. Only live rooms and short links need a server; -relay names one.
 DIR must be new, empty, or written by this command; hidden files such as .git, and a CNAME file, don't count.
 The file .parley-site in DIR lists what the command wrote. A later run replaces or deletes only those
-files. Without -replace, it writes nothing if you have edited one, or if one of yours is in the way. See docs/hosting.md.
+files. One that you have edited stays while there is nothing new for it. Without -replace, the command writes nothing if
+it would destroy an edit, or if a file of yours is in the way. See docs/hosting.md.
 `
 
 // siteMarker is the file in which parley site lists the files that it wrote.
@@ -78,7 +79,10 @@ func (o *siteOptions) run(ctx context.Context, c *invocation) error {
 	fmt.Fprintln(c.stderr, "Writing the files")
 	maps.Copy(files, pages.WithFiles(scenarios).Static(o.siteURL, o.relayURL))
 	files[".nojekyll"] = nil // GitHub Pages then publishes the files as they are
-	if err := folder.mirror(ctx, files); err != nil {
+	err = changeOutputFolder(ctx, folder.dir, siteMarker, o.replace, c.stderr, func(current *outputFolder) error {
+		return current.mirror(ctx, files)
+	})
+	if err != nil {
 		return err
 	}
 

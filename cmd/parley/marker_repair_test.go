@@ -1,0 +1,93 @@
+package main
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+)
+
+// withHashes replaces #1 to #4 by hashes.
+var withHashes = strings.NewReplacer("#1", hashOf([]byte("1")), "#2", hashOf([]byte("2")), "#3", hashOf([]byte("3")), "#4", hashOf([]byte("4")))
+
+const conflictedMarker = `{
+	"version": 2,
+	"files": {
+<<<<<<< HEAD
+		"a.html": [
+			"#1"
+BASE=======
+		"b.html": [
+			"#2"
+>>>>>>> theirs
+		],
+		"embed.js": [
+			"#3"
+		]
+	},
+	"sources": {
+<<<<<<< HEAD
+		"a.html": "#1",
+		"old.html": "#4"
+BASE=======
+		"old.html": "#4",
+		"b.html": "#2"
+>>>>>>> theirs
+	}
+}
+`
+
+func TestAMarkerKeepsBothSidesOfAConflict(t *testing.T) {
+	want, err := parseMarker([]byte(withHashes.Replace(`{"version": 2, "files": {"a.html": ["#1"], "b.html": ["#2"], "embed.js": ["#3"]},
+		"sources": {"a.html": "#1", "b.html": "#2", "old.html": "#4"}}`)))
+	if err != nil || want.wasRepaired {
+		t.Fatal(want, err)
+	}
+	want.wasRepaired = true
+
+	plain := strings.ReplaceAll(conflictedMarker, "BASE", "")
+	for style, content := range map[string]string{
+		"merge":         plain,
+		"diff3":         strings.ReplaceAll(conflictedMarker, "BASE", "||||||| base\n\"gone.html\": \"#4\"\n"),
+		"a stray comma": strings.Replace(plain, `"b.html": "#2"`, `"b.html": "#2",`, 1),
+		"formatted":     strings.NewReplacer("[\n\t\t\t", "[", "\t", "  ").Replace(plain),
+		"accept both":   strings.NewReplacer("<<<<<<< HEAD\n", "", "=======\n", "", ">>>>>>> theirs\n", "").Replace(plain),
+	} {
+		for _, lineEnd := range []string{"\n", "\r\n"} {
+			got, err := parseMarker([]byte(strings.ReplaceAll(withHashes.Replace(content), "\n", lineEnd)))
+			if err != nil || !reflect.DeepEqual(got, want) {
+				t.Errorf("%s with %q: %+v (%v)", style, lineEnd, got, err)
+			}
+		}
+	}
+}
+
+func TestSomeMarkersAreBeyondRepair(t *testing.T) {
+	newer := strings.NewReplacer("BASE", "", `"version": 2`, `"version": 3`).Replace(withHashes.Replace(conflictedMarker))
+	for _, content := range []string{"", "my notes", newer, newer + ","} {
+		if _, err := parseMarker([]byte(content)); err == nil {
+			t.Errorf("%q was accepted", content)
+		}
+	}
+}
+
+func TestAnExportRepairsTheMarker(t *testing.T) {
+	// Each author adds a figure of their own, and one named "both". The merge keeps the second author's.
+	var markers []string
+	t.Chdir(t.TempDir())
+	for _, author := range []struct{ name, link string }{{"a", oneRun}, {"b", otherRun}} {
+		writeFiles(t, "figures", map[string]string{exportMarker: "[]"})
+		for _, name := range []string{author.name, "both"} {
+			replaceFigure(thisRelease.figure(name, author.name+".txt", author.link, "")).mustMatch(t, statusOK, "")
+		}
+		markers = append(markers, textOfFile(t, "figures", exportMarker))
+	}
+	writeFiles(t, "figures", map[string]string{exportMarker: "<<<<<<< HEAD\n" + markers[0] + "=======\n" + markers[1] + ">>>>>>> b\n"})
+
+	saveFigure(thisRelease.figure("a", "a.txt", otherRun, "")).mustMatch(t, statusOK, `Repaired figures.\.parley-export`, `Replaced figures.a\.html`)
+	saveFigure(thisRelease.figure("b", "b.txt", oneRun, "")).mustMatch(t, statusOK, `^Replaced figures.b\.html`)
+	for _, script := range []string{"a.txt", "b.txt"} {
+		mustRefuse(t, func() result { return saveFigure(thisRelease.figure("both", script, oneRun, "")) }, "holds another figure")
+	}
+	saveFigure(thisRelease.figure("both", "b.txt", otherRun, "")).mustMatch(t, statusOK, "^$")
+	saveFigure(thisRelease.figure("both", "b.txt", oneRun, "")).mustMatch(t, statusOK, "Replaced")
+}
