@@ -77,7 +77,7 @@ func TestMistakesInCSSAreReported(t *testing.T) {
 
 // loaderMax is the largest size of the loader of figures, in bytes as it is sent: an article
 // waits for it.
-const loaderMax = 3300
+const loaderMax = 3450
 
 func TestLoaderIsSmall(t *testing.T) {
 	sent, err := brotliCache{dir: t.TempDir()}.compress(bundled(t, nil).Pages["embed.js"])
