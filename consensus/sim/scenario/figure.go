@@ -28,7 +28,7 @@ func CheckFigureName(name string) error {
 		isValid = isValid && (mayBegin || i > 0 && mayFollow)
 	}
 	if !isValid {
-		return phrase.Errorf("a figure's name must have up to 80 letters, digits and hyphens, such as leader-crash, not {1}", quote(name))
+		return phrase.Errorf("A figure's name must have up to 80 letters, digits and hyphens, such as leader-crash, not {1}.", quote(name))
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ export function isPage(name, text) {
 
 /**
  * figureOf returns the link of a page's run, and its look. What the page lacks is "". The look of NAME.html also has
- * name=NAME.
+ * name=NAME, and site=URL if the page links to a playground. It is a query as package scenario describes it.
  * @param {string} name
  * @param {string} text
  * @returns {[string, string]}
@@ -31,5 +31,9 @@ export function figureOf(name, text) {
     if (name.endsWith(".html")) {
         look.set("name", name.slice(0, -".html".length));
     }
-    return [meta("parley-recording").trim(), String(look)];
+    const site = template.content.querySelector("base[href^=http]")?.getAttribute("href");
+    if (site) {
+        look.set("site", site.replace(/\/$/, ""));
+    }
+    return [meta("parley-recording").trim(), decodeURIComponent(String(look))];
 }

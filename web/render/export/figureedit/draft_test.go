@@ -138,7 +138,7 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 		{"t", "50ms", "<li data-off"},
 		{"part logs", "yes", `data-do="part logs" checked`},
 		{"theme", "dark", `value="dark" selected`},
-		{"title", "Raft 09: a|z", "#raft-09-a-z"},
+		{"title", "Raft 09: a|z", "#figure-raft-09-a-z"},
 		{"copy-failed", "", `role="alert">` + texts.Get("share.not-copied")},
 	} {
 		before := strings.Contains(d.Form(), c.sign)
@@ -202,7 +202,7 @@ func TestAFigureFromALocalServerDoesNotDependOnIt(t *testing.T) {
 		if got := local.Snippet(); got != static.Snippet() || !strings.Contains(got, "#"+local.LinkCode()) {
 			t.Errorf("%s differs from that of a static site: %.300s", format, got)
 		}
-		if got := local.OfflineAddress(); got != "/s/abc.html" {
+		if got := local.OfflineAddress(); got != "/s/abc.html?name="+local.Name() {
 			t.Errorf("the single page is at %q", got)
 		}
 	}

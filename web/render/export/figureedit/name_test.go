@@ -15,10 +15,10 @@ func TestOneNameGivesTheFilesTheIDAndTheLinks(t *testing.T) {
 	for _, c := range []struct{ command, value, want string }{
 		{"title", "", "run-" + d.original.Digest.String()[:6]},
 		{"title", "Leader crash", "leader-crash"},
-		{"name", "Crash_2.html", "Crash_2"},
-		{"title", "Another title", "Crash_2"},
+		{"name", "Crash.2.html", "Crash.2"},
+		{"title", "Another title", "Crash.2"},
 		{"name", "$(My figure)", "my-figure"},
-		{"undo", "", "Crash_2"},
+		{"undo", "", "Crash.2"},
 		{"name", "", "another-title"},
 	} {
 		d.HandleCommand(c.command, c.value)
