@@ -301,3 +301,14 @@ func posterName(page, id, title string) string {
 	pageName := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page))
 	return pageName + "-" + cmp.Or(id, snippet.FileName(title))
 }
+
+// claimFileName adds a name to usedNames and returns it. A name that is taken gets a suffix: -2, -3 and so on.
+// The comparison ignores case, as some file systems do.
+func claimFileName(usedNames map[string]bool, name string) string {
+	free := name
+	for n := 2; usedNames[strings.ToLower(free)]; n++ {
+		free = fmt.Sprint(name, "-", n)
+	}
+	usedNames[strings.ToLower(free)] = true
+	return free
+}

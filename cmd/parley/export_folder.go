@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"parley/cmd/parley/article"
+	"parley/consensus/sim/scenario"
 	"parley/server/picture/offline"
 	"parley/web/render/export/snippet"
 )
@@ -19,18 +20,13 @@ import (
 // exportMarker is the file in which parley export -dir and parley check -posters list the files that they wrote.
 const exportMarker = ".parley-export"
 
-// phonePosterSuffix follows a figure's name in that of its narrow poster.
-const phonePosterSuffix = ".phone.svg"
-
 // sharedSiteFiles are the files of the site that a folder has once, for all its figures.
 var sharedSiteFiles = []string{"embed.js", "licenses.txt"}
 
 // savePages writes figures to the folder of -dir, and prints the HTML for each.
 func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []*namedFigure) error {
 	files := map[string][]byte{}
-	usedNames := map[string]bool{}
 	for _, figure := range figures {
-		figure.name = claimFileName(usedNames, figure.name)
 		if err := addPageFiles(files, figure); err != nil {
 			return err
 		}
@@ -142,24 +138,13 @@ func sourceID(dir, file string) string {
 	return hashOf([]byte(filepath.ToSlash(cmp.Or(relative, file))))
 }
 
-// claimFileName adds a name to usedNames and returns it. A name that is taken gets a suffix: -2, -3 and so on.
-// The comparison ignores case, as some file systems do.
-func claimFileName(usedNames map[string]bool, name string) string {
-	free := name
-	for n := 2; usedNames[strings.ToLower(free)]; n++ {
-		free = fmt.Sprint(name, "-", n)
-	}
-	usedNames[strings.ToLower(free)] = true
-	return free
-}
-
 // snippetOf returns the text that puts a saved page into an article.
 func (o *exportOptions) snippetOf(figure *namedFigure) string {
 	folder := strings.TrimSuffix(cmp.Or(o.publicPath, filepath.Base(o.dir)), "/")
 	stem := folder + "/" + figure.name
 	embedding := snippet.Figure{
 		Site: folder, Title: figure.Title, Address: stem + ".html", Picture: stem + ".svg",
-		PhonePicture: stem + phonePosterSuffix,
+		PhonePicture: stem + scenario.PhonePosterSuffix,
 		ID:           snippet.ExportID(figure.name),
 		Attributes:   []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
 	}
@@ -178,7 +163,7 @@ func addPageFiles(files map[string][]byte, figure *namedFigure) error {
 	files[scriptName] = script
 	files[figure.pageName()] = page
 	files[figure.name+".svg"] = figure.Wide.SVG
-	files[figure.name+phonePosterSuffix] = figure.Narrow.SVG
+	files[figure.name+scenario.PhonePosterSuffix] = figure.Narrow.SVG
 
 	for _, name := range sharedSiteFiles {
 		if files[name], err = figure.ReadSiteFile(name); err != nil {

@@ -42,11 +42,11 @@ func (b blog) post(name, body string) {
 func (b blog) expectCaption(post, id, caption string) {
 	b.t.Helper()
 	reader := New(b.t, b.Server)
-	defer reader.Leave()
 	reader.Go("/" + post)
 	reader.Wait(`document.getElementById("` + id + `").shadowRoot !== null`)
 	reader.Click("[data-parley-goto]")
 	reader.Wait(heard(id, "marker") + `.at(-1)?.caption === ` + quote(caption))
+	reader.Leave()
 }
 
 // lastLink returns the editor's link to the last caption.
@@ -94,6 +94,12 @@ func makeMistakes(t *testing.T, site *Server) {
 		author.Wait(`document.querySelector("#draft-replace")?.checked && document.querySelector("#draft-title").value === ` + quote(title))
 		author.WaitFor(editorIsReady)
 	}
+	endWith := func(caption string) {
+		author.share()
+		author.Click("#draft")
+		author.WaitFor(editorIsReady)
+		author.retype("#"+Eval[string](author, `[...document.querySelectorAll("textarea[id^=draft-caption-]")].at(-1).id`), caption)
+	}
 	closeEditor := func() {
 		author.Press(kb.Escape)
 		author.Wait(`document.querySelector(".draft") === null`)
@@ -101,8 +107,8 @@ func makeMistakes(t *testing.T, site *Server) {
 
 	author.Go("/#s=raft-leader-crash&t=1.651s")
 	author.Wait(ready)
-	author.share()
-	author.captionRun(title, crash)
+	endWith(crash)
+	author.retype("#draft-title", title)
 	b.post("crash.html", author.exportFigure(b.dir, "-site", playground)+author.lastLink())
 	b.post("crash-single.html", author.saveFigure(b, "leader-crash.html"))
 	closeEditor()
@@ -123,12 +129,9 @@ func makeMistakes(t *testing.T, site *Server) {
 	// Another run from the same page.
 	reopen()
 	closeEditor()
-	author.Click(ByTest("split"))
-	author.WaitFor(ByTest("heal"))
-	author.share()
-	author.Click("#draft")
-	author.WaitFor(editorIsReady)
-	author.retype("#"+Eval[string](author, `[...document.querySelectorAll("textarea[id^=draft-caption-]")].at(-1).id`), split)
+	author.Click(`[data-act="minority"]`)
+	author.WaitFor(`[data-act="heal"]`)
+	endWith(split)
 	if Eval[bool](author, isTicked) {
 		t.Error("Replace is ticked for another run")
 	}
