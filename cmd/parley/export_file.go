@@ -43,8 +43,7 @@ func (o *exportOptions) writeResult(c *invocation, content []byte) error {
 	}
 
 	if info, err := os.Stat(o.outFile); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !o.replace {
-		old, _ := os.ReadFile(o.outFile)
-		if isRestored := o.Format == formatPage && isCutShortPage(old); !isRestored && !bytes.Equal(old, content) {
+		if old, _ := os.ReadFile(o.outFile); !bytes.Equal(old, content) {
 			return wrongInput(fmt.Errorf("%s exists, so nothing was written; pass -replace to replace it, or choose another name", o.outFile))
 		}
 	}

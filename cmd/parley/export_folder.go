@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 
 	"parley/cmd/parley/article"
 	"parley/consensus/sim/scenario"
-	"parley/server/picture/offline"
 	"parley/web/render/export/snippet"
 )
 
@@ -101,7 +99,8 @@ func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Expo
 	}
 	if hasOld && !isSame && !isFromItsPage && !isFromItsScript && !folder.mayReplace {
 		return wrongInput(fmt.Errorf(
-			"%s holds another figure, so nothing was written; pass -replace to replace it, or -name NAME to keep both", folder.path(name)))
+			`%s holds another figure, so nothing was written; to replace it, export this one alone with -replace; `+
+				`to keep both, pass -name NAME or give the script a line "figure NAME"`, folder.path(name)))
 	}
 
 	switch {
@@ -171,16 +170,4 @@ func addPageFiles(files map[string][]byte, figure *namedFigure) error {
 		}
 	}
 	return nil
-}
-
-// securityPolicyText finds the Content-Security-Policy of a page.
-var securityPolicyText = regexp.MustCompile(`default-src [^"]*`)
-
-// isCutShortPage reports whether a file begins like an exported page, but does not end like one: with a noscript element,
-// and in a single page with a comment.
-func isCutShortPage(content []byte) bool {
-	_, ending, hasEnding := bytes.Cut(content, []byte("</noscript"))
-	endsInComment := bytes.LastIndex(ending, []byte("<!--")) > bytes.LastIndex(ending, []byte("-->"))
-	isWhole := hasEnding && bytes.Contains(ending, []byte(">")) && !endsInComment
-	return !isWhole && offline.IsSecurityPolicy(string(securityPolicyText.Find(content)))
 }

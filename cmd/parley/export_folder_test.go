@@ -157,7 +157,7 @@ func TestEditsStayWhileThereIsNothingNew(t *testing.T) {
 	replaceFigure(a).mustMatch(t, statusOK, `^Replaced figures.embed\.js\n$`)
 }
 
-func TestDamagedFilesAreRestored(t *testing.T) {
+func TestOnlyADamagedProgramIsRestored(t *testing.T) {
 	t.Chdir(t.TempDir())
 	a := thisRelease.figure("a", "a.txt", oneRun, "")
 	saveFigure(a).mustMatch(t, statusOK, "^$")
@@ -166,39 +166,28 @@ func TestDamagedFilesAreRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for name, damaged := range map[string]string{
-		program: "// formatted\n" + string(script), "a.html": string(page[:20]), "a.svg": "<svg>", "embed.js": "",
-	} {
-		whole := textOfFile(t, "figures", name)
-		writeFiles(t, "figures", map[string]string{name: damaged})
-		saveFigure(a).mustMatch(t, statusOK, "^Replaced figures."+name+"\n$")
-		if textOfFile(t, "figures", name) != whole {
-			t.Errorf("%s was not restored", name)
-		}
+	// A shorter page may be an edited one.
+	shortened := string(page[:len(page)-5])
+	writeFiles(t, "figures", map[string]string{program: string(script[:20]), "a.html": shortened})
+	saveFigure(a).mustMatch(t, statusOK, "Replaced figures."+program)
+	if textOfFile(t, "figures", program) != string(script) || textOfFile(t, "figures", "a.html") != shortened {
+		t.Error("the program was not restored, or the page was")
 	}
-
-	// A page that is cut short is no obstacle to a revision either, but a page of the user's is.
-	revised := thisRelease.figure("a", "a.txt", otherRun, "")
-	writeFiles(t, "figures", map[string]string{"a.html": "<p>Mine"})
-	mustRefuse(t, func() result { return saveFigure(revised) }, "has been edited")
-	writeFiles(t, "figures", map[string]string{"a.html": string(page[:len(page)-5])})
-	saveFigure(revised).mustMatch(t, statusOK, `Replaced figures.a\.html`)
 }
 
 func TestTheAdviceForAPageThatIsCutShortWorks(t *testing.T) {
 	inNewSite(t)
 	for file, flags := range map[string][]string{"figures/the-fix.html": {"-dir", "figures"}, "single.html": {"-o", "single.html"}} {
-		export := func(script string) result {
-			writeFiles(t, ".", map[string]string{"a.txt": script})
-			return parley("", append([]string{"export", "a.txt"}, flags...)...)
+		export := func(more ...string) result {
+			return parley("", slices.Concat([]string{"export", "a.txt"}, flags, more)...)
 		}
-		export(firstPost).mustMatch(t, statusOK, "")
+		export().mustMatch(t, statusOK, "")
 		page := textOfFile(t, file)
 
 		for _, length := range []int{len(page) / 2, len(page) - 100} {
 			writeFiles(t, ".", map[string]string{file: page[:length]})
-			parley("", "check", file).mustMatch(t, statusUsage, "cut short.*export the figure again")
-			export(secondPost).mustMatch(t, statusOK, "")
+			parley("", "check", file).mustMatch(t, statusUsage, "cut short.*export the figure again with -replace")
+			export("-replace").mustMatch(t, statusOK, "")
 			parley("", "check", file).mustMatch(t, statusOK, "no errors")
 		}
 	}

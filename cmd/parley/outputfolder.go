@@ -150,7 +150,7 @@ func (f *outputFolder) planWrites(root *os.Root, files map[string][]byte) (chang
 				f.path(name), withoutPath(err)))
 		case bytes.Equal(old, files[name]):
 			continue
-		case f.isDamaged(name, old, files[name]):
+		case offline.IsSharedScript(name): // its name has the hash of its content, so any difference is damage
 			replaced = append(replaced, f.path(name))
 		case f.keepsEdits(name, old, files[name]):
 			f.kept = append(f.kept, f.path(name))
@@ -164,16 +164,6 @@ func (f *outputFolder) planWrites(root *os.Root, files map[string][]byte) (chang
 		changed = append(changed, name)
 	}
 	return changed, replaced, nil
-}
-
-// isDamaged reports whether a file, which differs from its next content, is broken rather than edited.
-func (f *outputFolder) isDamaged(name string, old, next []byte) bool {
-	if offline.IsSharedScript(name) { // its name has the hash of its content
-		return true
-	}
-	_, isOwn := f.marker.Files[name]
-	isBeginningOfNext := bytes.HasPrefix(next, old) && len(old) < len(bytes.TrimSpace(next))
-	return isOwn && (isBeginningOfNext || isCutShortPage(old))
 }
 
 // keepsEdits reports whether a file has been edited, and stays because the command would write the same as last time.

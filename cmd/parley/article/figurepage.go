@@ -40,7 +40,7 @@ func (c *Checker) checkExportedPage(ctx context.Context, p *Page, figure *Mentio
 // checkWhole returns an error if p is an exported page that is cut short.
 func (p *Page) checkWhole() error {
 	if p.isExported && !p.hasEnding {
-		return fmt.Errorf("%s is cut short; copy the whole file, or export the figure again", p.Name)
+		return fmt.Errorf("%s is cut short; copy the whole file, or export the figure again with -replace", p.Name)
 	}
 	return nil
 }

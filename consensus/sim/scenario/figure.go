@@ -95,6 +95,7 @@ func parseFigure(rest string) (query string, err error) {
 	words := strings.Fields(rest)
 	if len(words) == 0 || !strings.Contains(words[0], "=") {
 		name, _ := CutWord(rest)
+		name = strings.TrimSuffix(name, ".html")
 		if err := CheckFigureName(name); err != nil {
 			return "", err
 		}

@@ -12,7 +12,7 @@ func TestTheLineFigureIsNoPartOfTheRun(t *testing.T) {
 	plain, _ := scenario.ParseCanonical(run)
 
 	for line, want := range map[string]string{
-		"figure leader-crash":                   "name=leader-crash",
+		"figure leader-crash.html":              "name=leader-crash",
 		" figure\t选举\u00a0view=ring,logs  loop": "name=选举&view=ring,logs&loop=1",
 		"figure view=node3 t=m2 speed=0.5":      "view=node3&t=m2&speed=0.5",
 		"# figure old":                          "",

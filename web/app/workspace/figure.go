@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"parley/consensus"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
@@ -28,6 +29,23 @@ func (w *Workspace) OpenFigure(link, look string) {
 	case !w.NeedsPlayground(func() { w.OpenFigure(link, look) }) && w.CheckCanReplace():
 		w.OpenOrigin(&share.Origin{Address: link, IsFile: true, Look: look, OpensEditor: true}, nil)
 	}
+}
+
+// figureEnd returns how far the run of a script with a line "figure" is computed before it is shown, so that the editor has
+// the whole figure. For any other origin it returns 0.
+func figureEnd(origin *share.Origin) (end consensus.Time) {
+	if origin.Look == "" {
+		return 0
+	}
+
+	scenario.Edit(origin.Address, func(s *scenario.Script) { end = s.Duration })
+	if until, err := scenario.ParseSpan(scenario.FigureParameter(origin.Look, "until")); err == nil {
+		return max(end, until)
+	}
+	if from, err := scenario.ParseSpan(scenario.FigureParameter(origin.Look, "t")); err == nil && from >= end {
+		return from + consensus.Second
+	}
+	return end
 }
 
 // followFigure is followLink for the page of a figure. The run rests at its end, so that the figure keeps its length.

@@ -250,3 +250,23 @@ func TestAPageThatWasDroppedWhileLoadingKeepsItsEnd(t *testing.T) {
 	p.Play(20 * consensus.Second)
 	pagetest.Expect(t, "the figure's run", openEditor(p).LinkCode, code)
 }
+
+func TestAScriptKeepsATimeRangeThatHasNotBeenPlayed(t *testing.T) {
+	_, p := newAuthor(t)
+	p.Acted(func() { p.OpenFile("figure a\nnodes 3\nfor 4s\n") })
+	rec, _ := replay.ReadLink(pagetest.Drafted(p).LinkCode())
+	pagetest.Expect(t, "the end of the figure", rec.End, 4*consensus.Second)
+
+	for _, look := range []string{"t=1s until=5s", "t=3s"} {
+		_, p := newAuthor(t)
+		p.Acted(func() { p.OpenFile("figure a " + look + "\nnodes 3\n") })
+		d := pagetest.Drafted(p)
+		params := map[string]string{}
+		for param := range strings.FieldsSeq(look) {
+			name, value, _ := strings.Cut(param, "=")
+			params[name] = value
+		}
+		d.SetLook(params)
+		pagetest.Contains(t, "the editor's look", d.Look(), strings.ReplaceAll(look, " ", "&"))
+	}
+}

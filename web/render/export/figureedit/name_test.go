@@ -100,8 +100,10 @@ func TestTheScriptHoldsTheWholeFigure(t *testing.T) {
 		t.Errorf("the script gives %s, want %s", reopened.ExportCommand(), d.ExportCommand())
 	}
 
-	rec, _, err := replay.ReadTextFor(script, catalog.Known())
-	if code, _ := rec.Link(); err != nil || code != d.LinkCode() {
+	want := d.recording().Script
+	want.Duration = d.original.End
+	rec, hasDigests, err := replay.ReadTextFor(script, catalog.Known())
+	if err != nil || hasDigests || rec.Script.String() != want.String() {
 		t.Errorf("the script has another run (%v):\n%s", err, script)
 	}
 }
