@@ -3,6 +3,7 @@ package lesson
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -44,19 +45,23 @@ const TermsFile = "terms"
 const BreaksFile = "breaks"
 
 // MomentsFile is the file of a bundle that holds the times of the steps. They are valid until the reader changes the run.
-// Each line has the name of a run, and the Start and End of a step's Place. Authors do not write it.
+// Each line has the name of a run, and the fields of a step's Span. Authors do not write it.
 const MomentsFile = "moments"
 
-// Span is the Start and End of a Place.
-type Span struct{ Start, End consensus.Time }
+// Span is what a Place says about a step in the unchanged run.
+type Span struct {
+	Start, End  consensus.Time
+	RightAnswer int // the number of the answer with its RightKey, from 1; 0 if it has none
+}
 
 // Moments returns the spans that MomentsFile lists for a run: one for each step that the unchanged run reaches.
 func (f Files) Moments(run string) (spans []Span) {
 	for line := range strings.Lines(f[MomentsFile]) {
-		if words := strings.Fields(line); len(words) == 3 && words[0] == run {
+		if words := strings.Fields(line); len(words) == 4 && words[0] == run {
 			start, _ := scenario.ParseSpan(words[1])
 			end, _ := scenario.ParseSpan(words[2])
-			spans = append(spans, Span{start, end})
+			rightAnswer, _ := strconv.Atoi(words[3])
+			spans = append(spans, Span{start, end, rightAnswer})
 		}
 	}
 	return spans

@@ -39,8 +39,8 @@ func TestASolutionSurvivesItsLink(t *testing.T) {
 }
 
 func TestEachRunGetsItsOwnMoments(t *testing.T) {
-	files := Unbundle(Bundle(Files{MomentsFile: "run-b 1ns 1ns\nrun 2ns 3ns\nrun 4ns 5ns\n"}))
-	if got := fmt.Sprintf("%d", files.Moments("run")); got != "[{2 3} {4 5}]" {
+	files := Unbundle(Bundle(Files{MomentsFile: "run-b 1ns 1ns 0\nrun 2ns 3ns 0\nrun 4ns 5ns 2\n"}))
+	if got := fmt.Sprintf("%d", files.Moments("run")); got != "[{2 3 0} {4 5 2}]" {
 		t.Errorf("the moments are %s", got)
 	}
 }

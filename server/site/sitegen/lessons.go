@@ -417,7 +417,7 @@ func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []
 }
 
 // Moments plays the runs of a lesson, and returns the content of its lesson.MomentsFile: a line for each step, with the
-// name of its run, its start and its end.
+// name of its run, its start, its end and the number of its right answer.
 func Moments(ctx context.Context, l *lesson.Lesson, files lesson.Files) (moments string, err error) {
 	steps, runs := l.Steps, newLessonRuns(l, files)
 	for i, step := range steps {
@@ -428,8 +428,13 @@ func Moments(ctx context.Context, l *lesson.Lesson, files lesson.Files) (moments
 		if err != nil {
 			return "", err
 		}
-		for _, place := range places {
-			moments += step.Run + " " + scenario.FormatSpan(place.Start) + " " + scenario.FormatSpan(place.End) + "\n"
+		firstStep := i
+		for firstStep > 0 && steps[firstStep-1].Run == step.Run {
+			firstStep--
+		}
+		for n, place := range places {
+			right := slices.IndexFunc(steps[firstStep+n].Text.Answers, func(a lesson.AnswerText) bool { return a.Key == place.RightKey })
+			moments += fmt.Sprintln(step.Run, scenario.FormatSpan(place.Start), scenario.FormatSpan(place.End), right+1)
 		}
 	}
 	return moments, nil

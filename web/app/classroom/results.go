@@ -1,6 +1,7 @@
 package classroom
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -12,14 +13,60 @@ import (
 	"parley/web/texts"
 )
 
-// recordResults adds the closed questions of the room to its results, on the page of an owner.
+// followRuns notes which runs this tab has seen the end of. The room sends a run's last results before it announces the
+// next run or its own end, so a tab has them all if it was an owner's, and connected, at that moment.
+func (mode *roomMode) followRuns(f frame.Frame) {
+	room, followed := mode.room, mode.followedRun()
+	isClass := room.Questions.Mode != frame.AsksNever || mode.class.archive.Class(room.ID).Date != ""
+	record := func(news live.RunNews) { mode.class.archive.Record(room.ID, news, mode.class.Platform.LocalTime) }
+
+	switch f := f.(type) {
+	case frame.Opened:
+		mode.wasActedOn = false
+	case frame.Did:
+		mode.wasActedOn = true
+	case frame.Joined:
+		mode.firstFollowedRun = 0
+	case frame.Room:
+		mode.firstFollowedRun = cmp.Or(mode.firstFollowedRun, f.RunNumber)
+		if !room.IsOwner() {
+			mode.firstFollowedRun = 0
+		}
+	case frame.ConnStatus:
+		if f.State == frame.Connected {
+			break
+		}
+		mode.firstFollowedRun = 0
+		if f.CloseCode == frame.CloseEnded && isClass {
+			record(live.RunNews{Number: followed, IsEndKnown: true})
+		}
+		if slices.Contains([]uint32{frame.CloseEnded, frame.CloseNoRoom, frame.CloseRunTooLarge, frame.CloseHostGone}, f.CloseCode) {
+			mode.class.archive.RecordEnd(room.ID)
+		}
+	}
+
+	// A class is listed before its first answer, because that may come while no owner is there.
+	present := mode.followedRun()
+	for run := mode.firstFollowedRun; isClass && present != 0 && run <= present; run++ {
+		record(live.RunNews{Number: run, IsEndKnown: run < present})
+	}
+}
+
+// followedRun returns the run whose results this tab gets right now, or 0.
+func (mode *roomMode) followedRun() uint32 {
+	if mode.firstFollowedRun == 0 {
+		return 0
+	}
+	return mode.room.Status.RunNumber
+}
+
+// recordResults adds the closed questions of the room to its results, in each tab of an owner.
 func (mode *roomMode) recordResults() {
 	room, archive := mode.room, &mode.class.archive
-	if room.Purpose == live.ForProjector {
-		return
-	}
 	for _, closed := range room.Closed {
-		archive.Record(room.ID, closed.Run, closed.Total(), mode.takeResults(closed), mode.class.Platform.LocalTime)
+		wasInterrupted := closed.Run < room.Status.RunNumber
+		news := live.RunNews{Number: closed.Run, Total: closed.Total(), Results: mode.takeResults(closed), IsEndKnown: wasInterrupted}
+		archive.Record(room.ID, news, mode.class.Platform.LocalTime)
 		if archive.Class(room.ID).IsUnsaved {
 			mode.ws.Player.Unsaved.Report(texts.Get("unsaved.results"))
 		}
@@ -44,10 +91,24 @@ func (mode *roomMode) takeResults(closed *live.ClosedQuestions) (results []live.
 		if question.Text == "" {
 			return false
 		}
+
+		isFinal := q.Kind != frame.QuestionFromLesson || question.RightKey != "" // the room sends others again when it knows more
+		if !isFinal {
+			question.RightKey = mode.expectedKey(int(q.Index))
+		}
 		results = append(results, resultOf(closed, &q, &question))
-		return q.Kind != frame.QuestionFromLesson || question.RightKey != "" // the room sends others again when it knows more
+		return isFinal
 	})
 	return results
+}
+
+// expectedKey returns the answer that the run is going to give to the question of a step, counted from 1. So the question
+// counts even if the class ends first. It is "" if somebody has changed the run.
+func (mode *roomMode) expectedKey(step int) string {
+	if mode.wasActedOn || step > len(mode.lesson.spans) {
+		return ""
+	}
+	return ChoiceKey(frame.Choice(mode.lesson.spans[step-1].RightAnswer))
 }
 
 // wordForResults words a question with the title of its run. Its text is "" until the events that it is about have arrived.
@@ -57,7 +118,7 @@ func (mode *roomMode) wordForResults(q *frame.Question) lesson.Question {
 		question.Text = mode.impersonalText(q)
 	}
 	if title := mode.class.RunTitle(mode.room.Status.Title); title != "" && question.Text != "" {
-		question.Text = texts.Get("results.titled", "title", title, "question", question.Text)
+		question.Text = title + live.TitleSeparator + question.Text
 	}
 	return question
 }
@@ -103,6 +164,31 @@ func (c *Classroom) Class() *live.Class { return c.archive.Class(c.Room().ID) }
 // HasResults reports whether this browser has results of the room that the page is in, or knows that it lacks some.
 func (c *Classroom) HasResults() bool { return len(c.Class().Results) > 0 || c.Class().Lacking() > 0 }
 
+// HasUnknownEnd is [live.Class.HasUnknownEnd] for this tab.
+func (c *Classroom) HasUnknownEnd(class *live.Class) bool {
+	if mode, ok := c.ws.Mode.(*roomMode); ok && mode.room.ID == class.RoomID {
+		return class.HasUnknownEnd(mode.followedRun())
+	}
+	return class.HasUnknownEnd(0)
+}
+
+// CanReturnTo reports whether the room of a class may still exist, and the page is free to enter it.
+func (c *Classroom) CanReturnTo(class *live.Class) bool {
+	r := c.Room()
+	return !class.IsOver && (r == nil || r.ID != class.RoomID && r.Connection.State == frame.Closed)
+}
+
+// ReturnTo enters the room of a class, which then sends the results that it still has.
+func (c *Classroom) ReturnTo(class *live.Class) {
+	if c.Room() != nil {
+		c.ReleaseRoom()
+	}
+	c.goToRoom(class.RoomID)
+}
+
+// SaveClasses tries again to store the results that the browser has refused.
+func (c *Classroom) SaveClasses() { c.archive.SaveUnsaved() }
+
 // ShowResults opens the dialog of the room with the results of the class.
 func (c *Classroom) ShowResults() {
 	c.Dialog.show()
@@ -119,6 +205,9 @@ func (c *Classroom) ShowEarlierClasses() {
 // SaveResults offers the results of a class as a file for a spreadsheet.
 func (c *Classroom) SaveResults(class *live.Class) {
 	name := strings.TrimSpace("parley-results " + strings.ReplaceAll(class.Date, ":", ""))
+	if c.HasUnknownEnd(class) || class.Lacking() > 0 { // a mark in the table would confuse the programs that read it
+		name += " possibly incomplete"
+	}
 	c.Platform.SaveFile(strings.ReplaceAll(name, " ", "-")+".csv", "text/csv", class.Results.CSV())
 }
 

@@ -20,10 +20,6 @@ func TestResultsOfAClass(t *testing.T) {
 	p, _ := pagetest.InRoom(t, r)
 	tell := func(q frame.Question) { r.Close(0, q) }
 	q := frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}, {Member: 2, Choice: 1}}}
-	r.Say(frame.ClosedQuestions{Run: 1, List: []frame.Question{q}})
-	if p.Classroom.HasResults() {
-		t.Error("the page of a pupil collects results")
-	}
 	r.Owns()
 	tell(q)
 	r.Change(func(room *frame.Room) { room.Seats[0].Member = 2 })

@@ -12,10 +12,10 @@ func TestResultsBelongToMembersAndToTheirRoom(t *testing.T) {
 	a := Archive{Storage: kept}
 	first := Result{Run: 1, Number: 1, Question: "Who\tleads?\n", Answers: []Answer{{ben, "Ben", "yes"}, {cleo, "ada", "no"}}}
 	second := Result{Run: 2, Number: 1, RightAnswer: "no", Answers: []Answer{{4, "Bob", "no"}, {ben, "Bob", "yes"}, {5, "Bob (2)", ""}}}
-	a.Record("abc", 2, 1, []Result{second}, at("2027-01-05 10:15"))
-	a.Record("abc", 1, 1, []Result{first}, at("2027-01-06 10:15"))
+	a.Record("abc", RunNews{Number: 2, Total: 1, Results: []Result{second}}, at("2027-01-05 10:15"))
+	a.Record("abc", RunNews{Number: 1, Total: 1, Results: []Result{first}}, at("2027-01-06 10:15"))
 	first.RightAnswer = "yes"
-	a.Record("abc", 1, 1, []Result{first}, at("2027-01-07 10:15"))
+	a.Record("abc", RunNews{Number: 1, Total: 1, Results: []Result{first}}, at("2027-01-07 10:15"))
 
 	later := Archive{Storage: kept}
 	class := later.Class("abc")
@@ -32,9 +32,9 @@ func TestNothingIsDroppedToMakeSpace(t *testing.T) {
 	for n := range uint32(600) {
 		many = append(many, Result{Run: 1, Number: n + 1})
 	}
-	a.Record("first", 1, len(many), many, at("2026"))
+	a.Record("first", RunNews{Number: 1, Total: len(many), Results: many}, at("2026"))
 	for n := range 100 {
-		a.Record(fmt.Sprint("room", n), 1, 1, many[:1], at("2027"))
+		a.Record(fmt.Sprint("room", n), RunNews{Number: 1, Total: 1, Results: many[:1]}, at("2027"))
 	}
 
 	list := (&Archive{Storage: kept}).List("")
@@ -49,11 +49,11 @@ func TestTwoTabsKeepEachOthersResults(t *testing.T) {
 	two.Class("abc")
 	two.List("abc")
 
-	one.Record("abc", 1, 1, []Result{{Run: 1, Number: 1, RightAnswer: "N1"}}, at("2027-01"))
-	one.Record("def", 1, 1, []Result{{Run: 1, Number: 1}}, at("2027-02"))
-	two.Record("xyz", 1, 1, []Result{{Run: 1, Number: 1}}, at("2027-03"))
-	two.Record("abc", 1, 2, []Result{{Run: 1, Number: 1}, {Run: 1, Number: 2}}, at("2027-04"))
-	one.Record("abc", 2, 1, []Result{{Run: 2, Number: 1}}, at("2027-05"))
+	one.Record("abc", RunNews{Number: 1, Total: 1, Results: []Result{{Run: 1, Number: 1, RightAnswer: "N1"}}}, at("2027-01"))
+	one.Record("def", RunNews{Number: 1, Total: 1, Results: []Result{{Run: 1, Number: 1}}}, at("2027-02"))
+	two.Record("xyz", RunNews{Number: 1, Total: 1, Results: []Result{{Run: 1, Number: 1}}}, at("2027-03"))
+	two.Record("abc", RunNews{Number: 1, Total: 2, Results: []Result{{Run: 1, Number: 1}, {Run: 1, Number: 2}}}, at("2027-04"))
+	one.Record("abc", RunNews{Number: 2, Total: 1, Results: []Result{{Run: 2, Number: 1}}}, at("2027-05"))
 	two.Delete("def")
 
 	for _, a := range []*Archive{{Storage: kept}, &one} {

@@ -33,10 +33,6 @@ func (r *Room) awaitAllClosed() {
 }
 
 func (r *Room) addClosed(f frame.ClosedQuestions) {
-	if !r.IsOwner() && len(f.Names) == 0 { // a guest gets only their own answers
-		return
-	}
-
 	i := slices.IndexFunc(r.Closed, func(c *ClosedQuestions) bool { return c.Run == f.Run })
 	if i < 0 {
 		i = len(r.Closed)

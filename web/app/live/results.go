@@ -14,6 +14,9 @@ import (
 // its current run, so the browser of an owner keeps them in an [Archive].
 type Results []Result
 
+// TitleSeparator stands between the title of a run and the text of a question.
+const TitleSeparator = " · "
+
 // Result is a closed question with its answers.
 type Result struct {
 	Run, Number uint32 // identify the question in the room
@@ -122,7 +125,9 @@ func numberNamesakes(students []Student) {
 	slices.SortFunc(students, func(a, b Student) int { return cmp.Compare(a.Member, b.Member) })
 	for i := range students {
 		name, rivals := students[i].Name, students[:i]
-		hasSameName := func(other Student) bool { return other.Member != students[i].Member && other.Name == students[i].Name }
+		hasSameName := func(other Student) bool {
+			return other.Member != students[i].Member && strings.EqualFold(other.Name, students[i].Name)
+		}
 		for n := 2; slices.ContainsFunc(rivals, hasSameName); n++ {
 			students[i].Name = name + " (" + strconv.Itoa(n) + ")"
 			rivals = students // a later student may have chosen that very name

@@ -169,7 +169,7 @@ func TestStoredClassesOpen(t *testing.T) {
 	p.Acted(classes[1].Buttons[0].Do)
 	pagetest.Contains(t, "the warning", p.Screen().Room.Warning, "2 questions are missing")
 	p.Press("save-results")
-	pagetest.Expect(t, "the name of the file", out.SavedName, "parley-results-2027-01-05-1015.csv")
+	pagetest.Expect(t, "the name of the file", out.SavedName, "parley-results-2027-01-05-1015-possibly-incomplete.csv")
 	pagetest.Expect(t, "the file", out.Saved, "Name,Correct,Asked,1. Who will win the election in term 3?\r\n"+
 		"Correct answer,,,N1\r\nStudent 1,1,1,N1\r\n学生 2,0,1,(missed)\r\n")
 }

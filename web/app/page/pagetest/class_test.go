@@ -248,12 +248,7 @@ func TestRandomClasses(t *testing.T) {
 			c.check(file)
 			t.Logf("%d answers, %d misses", len(c.answers), strings.Count(file, "(missed)"))
 
-			address := "r/" + c.Classroom.Room().ID
-			device := NewVisitor(t, Storage{"name": "Tablet"})
-			device.Classroom.TakeOwnerKey(address + "#owner=" + c.Classroom.Room().OwnerKey)
-			c.browser.load(device, NewHistory(address))
-			c.browser.Wait(second)
-			Expect(t, "the file of a second device", savedFile(device), file)
+			Expect(t, "the file of a second device", savedFile(c.openOwnerLink()), file)
 		})
 	}
 }
