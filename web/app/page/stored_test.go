@@ -173,3 +173,21 @@ func TestStoredClassesOpen(t *testing.T) {
 	pagetest.Expect(t, "the file", out.Saved, "Name,Correct,Asked,1. Who will win the election in term 3?\r\n"+
 		"Correct answer,,,N1\r\nStudent 1,1,1,N1\r\n学生 2,0,1,(missed)\r\n")
 }
+
+// This classes.json has a class whose room the teacher ended, and a later one that they left. Never change it.
+func TestStoredClassesKnowTheirEnds(t *testing.T) {
+	dump, err := os.ReadFile("testdata/stored/6d2bb9edc/classes.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := pagetest.Load(t, parseStorage(t, string(dump)))
+	p.Acted(func() { p.RunCommand("classes") })
+
+	var rows []string
+	for _, class := range p.Screen().Room.Classes {
+		rows = append(rows, fmt.Sprint(class.Date, "; ", class.Summary, "; ", class.Warning, "; ", class.Buttons[2].Name))
+	}
+	pagetest.Expect(t, "the classes", strings.Join(rows, "\n"),
+		"2027-01-12 09:00; 4 questions: The leader crashes; Possibly incomplete: this browser didn’t see every run to its end.; class-return\n"+
+			"2027-01-05 10:15; 4 questions: The leader crashes; ; delete-class")
+}
