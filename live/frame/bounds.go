@@ -46,7 +46,7 @@ func (f Did) InBounds() bool { return f.Why <= RuleOverridden }
 
 // InBounds reports whether the mode, the waits and the kinds of the questions are valid.
 func (f Questions) InBounds() bool {
-	return f.Mode <= AsksAndAppliesAnswers && f.MillisLeft <= AnswerMillisMax && f.LessonWait <= WaitsForReaders &&
+	return f.Mode <= AsksAndAppliesAnswers && f.MillisLeft <= AnswerMillisMax && f.LessonWait <= WaitsForOwner &&
 		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionFromLesson })
 }
 

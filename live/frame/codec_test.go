@@ -132,7 +132,7 @@ func TestBounds(t *testing.T) {
 			ActLine{Text: text(TextMax)}, Join{Name: text(NameMax)}, Join{Token: text(TokenMax)}, Load{Lesson: text(NameMax)},
 			Conduct{Verb: Rename, Text: text(NameMax)}, Conduct{Verb: verbEnd - 1 + Verb(beyond)}, Conduct{Verb: Play - Verb(beyond)},
 			Head{State: TooLarge + tracestream.HeadState(beyond)}, Joined{PingMillis: PingMillisMax + uint32(beyond)}, Questions{MillisLeft: AnswerMillisMax + uint32(beyond)},
-			Conduct{Verb: ShowStep, Millis: ReadingMillisMax + uint32(beyond)}, Questions{LessonWait: WaitsForReaders + LessonWait(beyond)},
+			Conduct{Verb: ShowStep, Millis: ReadingMillisMax + uint32(beyond)}, Questions{LessonWait: WaitsForOwner + LessonWait(beyond)},
 			Room{Rights: MayAct + Rights(beyond)}, Room{Seats: []Seat{{}, {State: SeatGone + SeatState(beyond)}}},
 			Room{State: Over + RoomState(beyond)}, Room{Seats: make([]Seat, consensus.NodesMax+int(beyond))},
 			Joined{Token: text(TokenMax)}, Questions{Mode: AsksAndAppliesAnswers + QuestionMode(beyond)}, Questions{List: []Question{{Kind: QuestionFromLesson + QuestionKind(beyond)}}},

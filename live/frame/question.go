@@ -19,6 +19,7 @@ const (
 	NoLessonWait    LessonWait = iota
 	WaitsForPage               // a step is due, and the page of an owner has to ask or show it (ExpectStep)
 	WaitsForReaders            // the members read the text of a step (ShowStep); Play and Step end the wait
+	WaitsForOwner              // like WaitsForPage, but no such page is connected, or none has responded; this wait has no deadline
 )
 
 // Questions of a live room. The room derives them from the run, or takes them from its lesson.
@@ -30,6 +31,8 @@ type (
 	}
 	// Questions are the questions that the room asks now, or has asked last. Every member gets them
 	// after each change. While a question is open, members see no answers but their own (Hidden).
+	// Guests get 0 in place of the numbers of other members and of all who have missed a question. They never see
+	// the answer that another member gave for a node.
 	Questions struct {
 		Mode       QuestionMode
 		MillisLeft uint32 // how long the World still waits for the answers (of this member, if excused), at most AnswerMillisMax; 0: it does not wait
@@ -63,11 +66,11 @@ type (
 	// becomes an owner's, also those of a run that could not be replayed (Room.Restarted).
 	// After that it gets each one when it closes or changes.
 	//
-	// Owners get all answers. A guest gets only the questions that they answered or missed, with only their own entry.
+	// Only owners get them.
 	ClosedQuestions struct {
 		Run     uint32 // as Room.RunNumber
 		List    []Question
-		Names   []MemberName // only for owners: everybody who occurs in List, including members who are gone
+		Names   []MemberName // everybody who occurs in List, including members who are gone
 		Dropped uint32       // how many closed questions of this run the room has dropped, because it keeps only so many
 	}
 	// MemberName is the name of a present or former member.

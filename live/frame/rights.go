@@ -5,6 +5,17 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
+// IsLessonRunning reports whether the run belongs to a lesson that has steps left.
+func (f Room) IsLessonRunning() bool { return f.Lesson != "" && !f.LessonEnded }
+
+// GuestRights returns what members other than owners may do now. During a lesson, an action could change the correct answers.
+func (f Room) GuestRights() Rights {
+	if f.IsLessonRunning() {
+		return MayWatch
+	}
+	return f.Rights
+}
+
 // Allows reports whether a member with these rights may do an action. ownNodes are the nodes that the member runs.
 // heldFor is the receiver of the message numbered a.Message if manual delivery holds it, and None otherwise.
 // The relay enforces the result, and the page offers only the allowed actions.

@@ -10,14 +10,15 @@ import (
 // An attachment is the state of a connection that a relay keeps while the room is not in memory. Cloudflare's Durable
 // Objects hibernate with open sockets, and an instance of WebAssembly may be lost. After the relay has restored the
 // room, it passes the attachments to Reattach, and the tabs do not notice. An attachment may be a little old: a tab
-// drops events that it has already, and does no work twice. Only its number of actions must be exact, because a tab
-// would add an action twice.
+// drops events that it has already, and does no work twice. Its number of actions must be exact, because a tab
+// would add an action twice. So must its probe, which decides whether a question counts as missed.
 type attachment struct {
 	state          connState
 	clientAddress  uint64
 	memberNumber   uint32
 	workerInstance uint64
 	lastReceivedAt RealTime
+	probedAt       RealTime
 	runNumber      uint32
 
 	eventsSent, textsSent, actionsSent uint32        // how much of the trace the tab has
@@ -54,6 +55,7 @@ func (a *attachment) code(coder *wire.Coder) {
 	coder.Uint32(&a.memberNumber)
 	coder.Fixed(&a.workerInstance, uint64Bytes)
 	coder.Int64((*int64)(&a.lastReceivedAt))
+	coder.Int64((*int64)(&a.probedAt))
 	coder.Uint32(&a.runNumber)
 	coder.Uint32(&a.eventsSent)
 	coder.Uint32(&a.textsSent)
@@ -105,7 +107,7 @@ func (r *Room) attachmentOf(c *conn) attachment {
 	}
 	return attachment{
 		state: attachedMember, clientAddress: clientAddress, memberNumber: c.member.number, workerInstance: c.workerInstance,
-		lastReceivedAt: c.lastReceivedAt, runNumber: r.number,
+		lastReceivedAt: c.lastReceivedAt, probedAt: c.probedAt, runNumber: r.number,
 		places:     r.placesOfTab(c),
 		eventsSent: uint32(c.eventsSent), textsSent: uint32(c.textsSent), actionsSent: uint32(c.actionsSent),
 	}
@@ -135,7 +137,7 @@ func (a *attachment) differsLittleFrom(old *attachment) bool {
 		return p.Node == q.Node && p.Boot == q.Boot
 	})
 	sameTrace := a.runNumber == old.runNumber && a.actionsSent == old.actionsSent
-	return sameTab && sameBoots && sameTrace && a.eventsSent-old.eventsSent <= attachmentLagMax
+	return sameTab && sameBoots && sameTrace && a.probedAt == old.probedAt && a.eventsSent-old.eventsSent <= attachmentLagMax
 }
 
 // Reattach takes back a connection that was open before the room was restored. If it returns false, the relay closes
@@ -177,7 +179,7 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 
 	c := &conn{
 		peer: p, clientAddress: ClientAddress(a.clientAddress), lastReceivedAt: min(a.lastReceivedAt, now),
-		member: m, workerInstance: a.workerInstance,
+		member: m, workerInstance: a.workerInstance, probedAt: a.probedAt,
 		eventsSent: events, textsSent: texts, actionsSent: actions,
 	}
 	r.addConn(c)

@@ -270,6 +270,7 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 		"more events":    {func(a *attachment) { a.eventsSent += attachmentLagMax + 1 }, true},
 		"fewer events":   {func(a *attachment) { a.eventsSent-- }, true},
 		"an action":      {func(a *attachment) { a.actionsSent++ }, true},
+		"a probe":        {func(a *attachment) { a.probedAt++ }, true},
 		"another run":    {func(a *attachment) { a.runNumber++ }, true},
 		"another tab":    {func(a *attachment) { a.workerInstance++ }, true},
 		"another member": {func(a *attachment) { a.memberNumber++ }, true},
@@ -287,7 +288,7 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 }
 
 func TestAnAttachmentKeepsAllItsFields(t *testing.T) {
-	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, 6, 7, 8, []frame.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
+	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 9, 5, 6, 7, 8, []frame.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
 	written, read := wire.Coder{}, attachment{}
 	a.code(&written)
 	read.code(&wire.Coder{In: written.Out, Reading: true})

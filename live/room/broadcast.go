@@ -226,7 +226,7 @@ func (r *Room) broadcastRoom() {
 // roomState returns the state of the room.
 func (r *Room) roomState() *frame.Room {
 	f := &frame.Room{
-		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Continues: r.continues, Restarted: r.restarted,
+		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, LessonEnded: r.lessonEnded, Continues: r.continues, Restarted: r.restarted,
 		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.skipsIdle, Code: r.code, Locked: r.locked,
 		RetentionSeconds: uint32(r.config.Limits.EmptyRetention / Second),
 	}

@@ -430,7 +430,7 @@ func (s *school) answers(p *student) {
 func (s *school) moves() {
 	r := s.room
 	hasMoved := r.world.Now() != s.at || r.number != s.run || r.questions.lessonStep != s.step
-	if hasMoved || !r.isRunning() || r.runIsOver() || r.world.Idle() {
+	if hasMoved || !r.isRunning() || r.runIsOver() || r.world.Idle() || r.questions.awaitsOwner {
 		s.at, s.run, s.step, s.since = r.world.Now(), r.number, r.questions.lessonStep, s.now
 	}
 	if s.now > s.since+waitMax {

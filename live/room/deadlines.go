@@ -49,6 +49,7 @@ func (r *Room) addWorldDeadlines(next *earliestTime) {
 	case r.stoppedMidway:
 		next.add(r.now)
 	case r.waitDeadline() != 0 && r.world.Now() >= r.questionStopTime() && len(r.pendingOps) == 0: // people read or answer
+	case r.questions.awaitsOwner && len(r.pendingOps) == 0:
 	case r.isRunning() && r.currentWork == nil && !r.runIsOver() && !r.world.Idle():
 		next.add(r.now + r.sleepTime())
 	}

@@ -122,6 +122,7 @@ func (r *Room) replaceOwnerKey(c *conn) error {
 	for _, m := range r.members {
 		m.isOwner = m == c.member
 	}
+	r.questions.changed = true // guests see less of them
 	r.distinguishGuests()
 	r.keepForClass()
 	r.stats.AccessChanges++

@@ -12,7 +12,7 @@ import (
 // closes a connection, it asks the relay when the last ping came (Out.QueryPing). Pings that the relay reports count
 // as frames (Limits.FramesPerSecond).
 //
-// A room in which nothing happens (paused, in its lobby, or over) does not wake up to check for
+// A room in which nothing happens (paused, in its lobby, waiting for an owner, or over) does not wake up to check for
 // silent tabs, since nobody waits for them. It checks when something else wakes it.
 
 // pingQueryTimeout is how long a relay has to reply to Out.QueryPing.
@@ -56,7 +56,7 @@ func (r *Room) closeSilentConns(now RealTime) {
 
 // addSilenceDeadlines adds the times at which closeSilentConns has to be called.
 func (r *Room) addSilenceDeadlines(next *earliestTime) {
-	isPlaying := r.state == frame.Playing && !r.runIsOver()
+	isPlaying := r.state == frame.Playing && !r.runIsOver() && !r.questions.awaitsOwner
 	isAdvancing := isPlaying && (r.currentWork != nil || !r.world.Idle())
 	for _, c := range r.conns {
 		switch {

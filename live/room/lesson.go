@@ -3,6 +3,7 @@ package room
 import (
 	"errors"
 	"math"
+	"slices"
 
 	"parley/consensus"
 	"parley/live/frame"
@@ -10,14 +11,48 @@ import (
 
 // The relay does not know the content of lessons. An owner's page sends it the time of the lesson's next step, and the
 // World stops there. Then the page either asks the step's question, or shows its text. The World waits while the class
-// answers or reads.
+// answers or reads. It never passes a step on its own, because the pages would then give away the answers to questions that
+// nobody was asked. So without an owner, it waits there until one is back.
 
 const (
 	lessonAnswersMax = 4  // the choices of one question
 	lessonStepMax    = 99 // steps are numbered from 1
 )
 
+// pageTimeout is how long the page of an owner may take at a step, before the members are told whom they wait for.
+const pageTimeout = 3 * Second
+
 var errNoSuchStep = errors.New("the room's lesson has no such step")
+
+func (r *Room) isLessonRunning() bool { return r.inLesson() && !r.lessonEnded }
+
+// hasLessonLeader reports whether an owner is connected whose page can lead the lesson.
+func (r *Room) hasLessonLeader() bool {
+	return slices.ContainsFunc(r.members, func(m *member) bool { return m.isOwner && m.conn != nil && !m.lacksLesson })
+}
+
+// holdLessonWithoutLeader stops the World where it is, if no page has said when the next step comes and none can.
+func (r *Room) holdLessonWithoutLeader() {
+	qs := &r.questions
+	if qs.lessonStopTime == 0 && qs.deadline == 0 && r.isLessonRunning() && !r.hasLessonLeader() {
+		qs.lessonStopTime, r.dirty = max(r.world.Now(), 1), true
+	}
+}
+
+// awaitPage waits at a step of the lesson: briefly for the page of an owner, and then for an owner to come back.
+func (r *Room) awaitPage(now RealTime) {
+	qs := &r.questions
+	switch {
+	case qs.awaitsOwner, r.currentWork != nil, r.stoppedMidway: // the page needs all events of this moment to find the step
+	case !r.hasLessonLeader() || qs.deadline != 0 && now >= qs.deadline:
+		qs.awaitsOwner = true
+		r.requestFlush(nil)
+		r.setAnswerDeadline(0)
+	case qs.deadline == 0:
+		r.requestFlush(nil)
+		r.setAnswerDeadline(now + pageTimeout)
+	}
+}
 
 func (r *Room) hasLessonStep(step uint64) bool {
 	return r.lesson != "" && step >= 1 && step <= lessonStepMax
@@ -53,7 +88,8 @@ func (r *Room) askLessonQuestion(step uint64) error {
 		}
 	}
 	if r.awaitsLessonStep() {
-		r.questions.lessonStopTime, r.questions.deadline = 0, 0 // people have the whole time for their answers
+		r.questions.lessonStopTime = r.world.Now() + 1 // the page may be gone before it names the next stop
+		r.questions.deadline = 0                       // people have the whole time for their answers
 	}
 	q := frame.Question{Kind: frame.QuestionFromLesson, Index: consensus.Index(step)}
 	r.addQuestion(question{Question: q, Before: r.world.Now()})
@@ -106,6 +142,8 @@ func (r *Room) lessonWait() frame.LessonWait {
 	switch {
 	case r.isReading():
 		return frame.WaitsForReaders
+	case r.questions.awaitsOwner:
+		return frame.WaitsForOwner
 	case r.questions.deadline != 0 && r.awaitsLessonStep():
 		return frame.WaitsForPage
 	}

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"fmt"
 	"testing"
 
 	"parley/consensus"
@@ -106,5 +107,149 @@ func TestARemovalKeepsTheResultsOfClosedQuestions(t *testing.T) {
 	l.until(Second)
 	if q := ada.asked.List[0]; q.Open || len(q.Given) != 2 {
 		t.Errorf("the question is %+v", q)
+	}
+}
+
+func TestGuestsActOnlyAfterTheLastStep(t *testing.T) {
+	const refusal = "only the owner can act during a lesson, and that is Ada"
+	l, ada, fay, _ := lessonRoom(t)
+	ada.conduct(frame.SetRights, 0, uint64(frame.MayAct))
+	fay.conduct(frame.Claim, 1, 0)
+	ada.act("timeout n2")
+	ada.conduct(frame.EndLesson, 0, lessonRun-1) // it was meant for the run before
+	l.until(Second)
+	for _, line := range []string{"timeout n1", "crash n1", "request c1: set x 1"} {
+		l.refuses(fay, frame.ActLine{Text: line}, refusal)
+	}
+
+	ada.conduct(frame.EndLesson, 0, lessonRun)
+	l.pump()
+	l.kill()
+	fay.connect()
+	l.pump()
+	fay.act("crash n1")
+	l.until(Second)
+	if len(fay.dids) != 2 || l.room.world.Up(1) || fay.room.GuestRights() != frame.MayAct {
+		t.Errorf("after the lesson, the actions are %q, and the room is %+v", fay.dids, fay.room)
+	}
+
+	ada.connect()
+	ada.ask(frame.Load{Script: "nodes 3\n", Lesson: "stop"})
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	l.refuses(fay, frame.ActLine{Text: "crash n1"}, refusal)
+}
+
+func TestAGuestsAnswerIsNotAppliedDuringALesson(t *testing.T) {
+	for lesson, wantLies := range map[string]int{"": 1, "stop": 0} {
+		l := newLab(t, "nodes 3\n", 6)
+		ada, fay, gil := l.enter("Ada", l.owner, ""), l.guest("Fay"), l.guest("Gil")
+		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndAppliesAnswers))
+		ada.ask(frame.Load{Script: "nodes 3\nat 1ms timeout n1\n", Lesson: lesson})
+		fay.conduct(frame.Claim, 2, 0)
+		gil.ask(frame.Choose{Choice: frame.SkipQuestions})
+		ada.conduct(frame.Play, 0, 0)
+		l.waits(fay)
+		number := fay.openQuestion(frame.QuestionWillAccept, 2).Number
+		fay.choose(number, frame.No)
+		l.until(2 * Second)
+
+		if len(fay.dids) != wantLies {
+			t.Errorf("lesson %q: the actions are %q", lesson, fay.dids)
+		}
+		if got := fmt.Sprint(gil.asked.List[number-1].Given); got != fmt.Sprint([]frame.MemberAnswer{{Choice: frame.Hidden}}) {
+			t.Errorf("lesson %q: another guest sees the answer for a node as %s", lesson, got)
+		}
+	}
+}
+
+func TestALessonWaitsForItsOwner(t *testing.T) {
+	const start, due = 200 * consensus.Millisecond, 210 * consensus.Millisecond // lessonRoom stops short of both
+	expect := func(ada *tab) { ada.conduct(frame.ExpectStep, 0, uint64(due)) }
+	for name, c := range map[string]struct {
+		before func(l *lab, ada *tab)
+		stays  bool           // her socket stays open
+		stop   consensus.Time // how far the World may run
+	}{
+		"she leaves":                      {before: func(_ *lab, ada *tab) { expect(ada) }, stop: due},
+		"her page is silent":              {before: func(_ *lab, ada *tab) { expect(ada) }, stays: true, stop: due},
+		"she leaves before naming a stop": {before: func(*lab, *tab) {}, stop: start},
+		"her page lacks the lesson": {
+			before: func(_ *lab, ada *tab) { ada.conduct(frame.SetLacksLesson, 0, 1) }, stays: true, stop: start,
+		},
+		"she leaves while the class reads": {before: func(_ *lab, ada *tab) {
+			ada.ask(frame.Conduct{Verb: frame.ShowStep, Value: 1, Millis: 5000})
+			expect(ada)
+		}, stop: due},
+		"her page falls silent after asking": {before: func(l *lab, ada *tab) {
+			expect(ada)
+			l.until(10 * Second)
+			ada.conduct(frame.AskQuestion, 0, 1)
+		}, stays: true, stop: due + 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBothRelays(t, func(t *testing.T, wait func(*lab, RealTime)) {
+				l, ada, fay, gil := lessonRoom(t)
+				expectWait := func(when string) {
+					t.Helper()
+					wait(l, 2*Minute)
+					l.until(pageTimeout + Second)
+					if at := l.room.world.Now(); at > c.stop || fay.asked.LessonWait != frame.WaitsForOwner {
+						t.Fatalf("%s, the World is at %v, and the room says %+v", when, at, fay.asked)
+					}
+					if at, isDue := l.room.NextTickTime(); isDue {
+						t.Errorf("%s, the room wants to wake up after %d ms", when, (at-l.now)/Millisecond)
+					}
+				}
+				c.before(l, ada)
+				l.pump()
+				if !c.stays {
+					ada.shut()
+				}
+				expectWait("at first")
+
+				l.kill()
+				fay.connect()
+				gil.connect()
+				expectWait("after a restart")
+
+				ada.connect()
+				ada.conduct(frame.SetLacksLesson, 0, 0)
+				ada.conduct(frame.ExpectStep, 0, uint64(10*consensus.Second))
+				wait(l, 8*Second)
+				if at := l.room.world.Now(); at <= due+1 || fay.asked.LessonWait != frame.NoLessonWait {
+					t.Errorf("she is back, the World is at %v, and the room says %+v", at, fay.asked)
+				}
+			})
+		})
+	}
+}
+
+func TestAnOwnersPauseOutlastsHerAbsence(t *testing.T) {
+	l, ada, fay, _ := lessonRoom(t)
+	ada.conduct(frame.Pause, 0, 0)
+	l.pump()
+	ada.shut()
+	l.until(Minute)
+	at := l.room.world.Now()
+
+	ada.connect()
+	ada.conduct(frame.ExpectStep, 0, uint64(consensus.Second))
+	l.until(Minute)
+	if fay.room.State != frame.Paused || l.room.world.Now() != at {
+		t.Errorf("the World has moved from %v to %v, and the room is %+v", at, l.room.world.Now(), fay.room)
+	}
+}
+
+func TestARunGoesOnWithoutItsOwnerAfterTheLastStep(t *testing.T) {
+	l, ada, fay, _ := lessonRoom(t)
+	due := l.room.world.Now() + consensus.Millisecond
+	ada.conduct(frame.ExpectStep, 0, uint64(due))
+	ada.conduct(frame.EndLesson, 0, lessonRun)
+	l.pump()
+	ada.shut()
+	l.until(10 * Second)
+	if at := l.room.world.Now(); at <= due || fay.asked.LessonWait != frame.NoLessonWait {
+		t.Errorf("the World is at %v, and the room says %+v", at, fay.asked)
 	}
 }

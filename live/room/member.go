@@ -26,10 +26,9 @@ type member struct {
 	isOwner        bool              // may do everything
 
 	isExcused      bool // they missed their last question, so the World does not wait for them until they answer again
-	wasIdle        bool // they have let a countdown run out since their last answer; a restart of the relay forgives that
+	wasIdle        bool // they have let a countdown run out since their last answer
 	skipsQuestions bool // they have sent frame.SkipQuestions, and have not answered since
-	lacksLesson    bool // not stored, because their page reports it again
-	hadResults     bool // they occur in results that the room has dropped, such as those of an earlier run
+	lacksLesson    bool // see frame.SetLacksLesson
 
 	nextRoutineQuestion RealTime // see routineInterval
 
@@ -103,17 +102,16 @@ func (r *Room) distinguishGuests() {
 	}
 }
 
-// distinguish appends a number to the name of a guest, if one of the rivals or a former member has the same name. Owners
+// distinguish appends a number to the name of a guest, if one of the rivals has the same name. Owners
 // keep their names, because each of their tabs is a member.
 func (r *Room) distinguish(m *member, rivals []*member) {
 	hasSameName := func(other *member) bool {
 		isNamelessOwner := other.isOwner && other.name == defaultName
 		return other != m && !isNamelessOwner && strings.EqualFold(other.name, m.name)
 	}
-	hadSameName := func(former frame.MemberName) bool { return strings.EqualFold(former.Name, m.name) }
 
 	chosen := m.name
-	for n := m.number; !m.isOwner && (slices.ContainsFunc(rivals, hasSameName) || slices.ContainsFunc(r.formerMembers, hadSameName)); n++ {
+	for n := m.number; !m.isOwner && slices.ContainsFunc(rivals, hasSameName); n++ {
 		m.name = numberedName(chosen, n) // somebody may have typed that very name
 	}
 }
@@ -147,7 +145,7 @@ func (r *Room) forgetMember(m *member) {
 			r.questions.changed = true
 		}
 	}
-	if m.hadResults || r.membersInResults()[m.number] {
+	if r.membersInResults()[m.number] {
 		r.formerMembers = append(r.formerMembers, frame.MemberName{Member: m.number, Name: m.name})
 	}
 }

@@ -2,6 +2,7 @@ package room
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"parley/live/frame"
@@ -16,7 +17,7 @@ type durable struct {
 	rights           frame.Rights
 	asking           frame.QuestionMode
 	pace             uint64
-	hurry            bool
+	hurry, ended     bool
 	key              tokenHash
 	actions, earlier int
 	code             string
@@ -28,11 +29,11 @@ type durable struct {
 func durableOf(r *Room) durable {
 	d := durable{
 		run: r.number, nextMember: r.nextMemberNumber, lesson: r.lesson, state: r.state, rights: r.rights, asking: r.questionMode,
-		pace: r.pace, hurry: r.skipsIdle, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), code: r.code, locked: r.locked,
+		pace: r.pace, hurry: r.skipsIdle, ended: r.lessonEnded, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), code: r.code, locked: r.locked,
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {
 		d.members[i] = memberRecord{Number: m.number, Name: m.name, TokenHash: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner,
-			Excused: m.isExcused, HungUpWorker: m.hungUpWorker, SkipsQuestions: m.skipsQuestions}
+			Excused: m.isExcused, HungUpWorker: m.hungUpWorker, SkipsQuestions: m.skipsQuestions, WasIdle: m.wasIdle, LacksLesson: m.lacksLesson}
 	}
 	for i := range r.seats[:min(len(r.seats), len(d.holders))] {
 		d.holders[i] = memberNumberOf(r.seats[i].holder)
@@ -66,12 +67,8 @@ func (l *lab) checkTabs() {
 			l.t.Fatalf("%s knows the room as\n%s, and it is\n%s", x.name, describeRoom(x.room), describeRoom(want))
 		}
 		if r.questionMode != frame.AsksNever && !r.questions.changed && !slices.EqualFunc(x.asked.List, r.questions.list, func(shown frame.Question, q question) bool {
-			return shown.Number == q.Number && shown.Open == q.Open && shown.Right == q.Right && slices.EqualFunc(shown.Given, q.Given, func(a, b frame.MemberAnswer) bool {
-				if q.Open && b.Member != c.member.number {
-					b.Choice = frame.Hidden
-				}
-				return a == b
-			})
+			isSame := shown.Number == q.Number && shown.Open == q.Open && shown.Right == q.Right
+			return isSame && maps.Equal(countAnswers(shown.Given), visibleAnswers(&q, c.member))
 		}) {
 			l.t.Fatalf("%s is asked %+v, and the questions are %+v", x.name, x.asked.List, r.questions.list)
 		}
@@ -84,6 +81,32 @@ func (l *lab) checkTabs() {
 			l.t.Fatalf("%s waits for the answers to %v", x.name, c.roomRequests)
 		}
 	}
+}
+
+func countAnswers(given []frame.MemberAnswer) map[frame.MemberAnswer]int {
+	counts := map[frame.MemberAnswer]int{}
+	for _, g := range given {
+		counts[g]++
+	}
+	return counts
+}
+
+// visibleAnswers counts the answers to a question as a member may see them.
+func visibleAnswers(q *question, m *member) map[frame.MemberAnswer]int {
+	var visible []frame.MemberAnswer
+	for _, g := range q.Given {
+		switch {
+		case g.Member == m.number, m.isOwner && !q.Open:
+		case m.isOwner:
+			g.Choice = frame.Hidden
+		case q.Open || q.Kind == frame.QuestionWillAccept:
+			g = frame.MemberAnswer{Choice: frame.Hidden}
+		default:
+			g.Member = 0
+		}
+		visible = append(visible, g)
+	}
+	return countAnswers(visible)
 }
 
 // describeRoom returns the state of a room without the latencies, which are sent less often.

@@ -13,8 +13,16 @@ import (
 // presenceTimeout is how long a tab may take to reply to such a probe.
 const presenceTimeout = 3 * Second
 
+// lastProbeLead is how long before the end of a countdown the room probes for the last time. A tab has at least half
+// of that time to reply.
+const lastProbeLead = Second
+
 // probeIfSilent asks a tab for a sign of life, if its member is about to miss a question.
 func (r *Room) probeIfSilent(c *conn) {
+	if c.isProbeOverdue(r.now) { // the connection is not stored, so a restart would forget its silence
+		r.markAbsent(c.member)
+	}
+
 	mayMiss := func(q question) bool {
 		return q.Open && slices.Contains(q.Present, c.member.number) && !q.isAnsweredBy(c.member)
 	}
@@ -30,7 +38,7 @@ func (r *Room) noteHeard(c *conn) {
 		return
 	}
 	if c.isProbeOverdue(r.now) {
-		r.questions.markAbsent(c.member)
+		r.markAbsent(c.member)
 	}
 	c.probedAt = 0
 
@@ -46,10 +54,12 @@ func (c *conn) isProbeOverdue(now RealTime) bool {
 }
 
 // markAbsent records that a member has lost a part of the countdown.
-func (qs *questions) markAbsent(m *member) {
-	for i := range qs.list {
-		q := &qs.list[i]
-		q.Present = slices.DeleteFunc(q.Present, func(number uint32) bool { return number == m.number })
+func (r *Room) markAbsent(m *member) {
+	for i := range r.questions.list {
+		q := &r.questions.list[i]
+		if at := slices.Index(q.Present, m.number); at >= 0 {
+			q.Present, r.dirty = slices.Delete(q.Present, at, at+1), true
+		}
 	}
 }
 
@@ -61,7 +71,7 @@ func (r *Room) markLatecomersAbsent() {
 	}
 	for _, m := range r.members {
 		if m.conn == nil && r.now > m.disconnectedAt+presenceTimeout {
-			r.questions.markAbsent(m)
+			r.markAbsent(m)
 		}
 	}
 }
@@ -84,7 +94,8 @@ func (r *Room) idleMembers(q *question) []uint32 {
 		if m.isExcused && r.questions.excusedDeadline != 0 {
 			deadline = min(deadline, r.questions.excusedDeadline)
 		}
-		wasReachable := slices.Contains(q.Present, number) && slices.Contains(q.Heard, number) && !m.conn.isProbeOverdue(r.now)
+		isUnheard := m.conn.probedAt != 0 && r.now > m.conn.probedAt+lastProbeLead/2
+		wasReachable := slices.Contains(q.Present, number) && slices.Contains(q.Heard, number) && !isUnheard
 		return r.now < deadline || !wasReachable
 	})
 }

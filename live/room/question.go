@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -23,7 +24,7 @@ import (
 //
 // A node always replies as its engine does. In the mode frame.AsksAndAppliesAnswers, if the node's holder has given
 // another answer, an action inverts the reply while it is in flight. So the lie is in the recording. A guest's answer
-// is not applied once only the owners' share of actions is left.
+// is not applied during a lesson, or once only the owners' share of actions is left.
 
 // questions is the state of the questions of a run.
 type questions struct {
@@ -31,6 +32,7 @@ type questions struct {
 	lastNumber      uint32                   // the number of the latest question
 	lessonStopTime  consensus.Time           // the World waits at this moment for the next step of the lesson; 0: there is none
 	lessonStep      uint32                   // the last step of the lesson that was shown
+	awaitsOwner     bool                     // see frame.WaitsForOwner; not stored, because awaitPage finds it out again
 	readingUntil    RealTime                 // until then the members read the text of that step; 0: they do not
 	deadline        RealTime                 // when the World continues without answers; 0: it is not waiting
 	excusedDeadline RealTime                 // until when the World also waits for excused members, see waitsForExcused
@@ -469,7 +471,7 @@ func (r *Room) runToTarget(now RealTime) bool {
 	return r.stepWorld(now, until)
 }
 
-// questionsFor returns the questions as a member sees them. While a question is open, the answers of others are secret.
+// questionsFor returns the questions as a member sees them.
 func (r *Room) questionsFor(m *member) frame.Questions {
 	r.dirty = true // what members have seen must be stored
 	f := frame.Questions{Mode: r.questionMode, LessonStep: r.questions.lessonStep, LessonWait: r.lessonWait()}
@@ -477,15 +479,32 @@ func (r *Room) questionsFor(m *member) frame.Questions {
 		f.MillisLeft = uint32(max(r.countdownEnd(m)-r.now, 0) / Millisecond)
 	}
 	for _, q := range r.questions.list {
-		q.Given = slices.Clone(q.Given)
-		for i, given := range q.Given {
-			if q.Open && given.Member != m.number {
-				q.Given[i].Choice = frame.Hidden
-			}
-		}
-		f.List = append(f.List, q.Question)
+		f.List = append(f.List, q.seenBy(m))
 	}
 	return f
+}
+
+// seenBy returns a question without what a member must not know. While it is open, the answers of others are secret.
+// A guest gets only counts, and their own answer.
+func (q *question) seenBy(m *member) frame.Question {
+	seen := q.Question
+	seen.Given = slices.Clone(q.Given)
+	isSecret := q.Open || !m.isOwner && q.Kind == frame.QuestionWillAccept // its node tells who has answered
+	for i := range seen.Given {
+		given := &seen.Given[i]
+		if given.Member != m.number && isSecret {
+			given.Choice = frame.Hidden
+		}
+		if given.Member != m.number && !m.isOwner {
+			given.Member = 0
+		}
+	}
+
+	if !m.isOwner { // the order would tell what the first or the last one has answered
+		slices.SortFunc(seen.Given, func(a, b frame.MemberAnswer) int { return cmp.Compare(a.Choice, b.Choice) })
+		seen.Missed = make([]uint32, len(q.Missed))
+	}
+	return seen
 }
 
 // nextQuestionsBroadcast returns when the questions are to be sent again, or false if only a change makes that necessary.
@@ -495,8 +514,11 @@ func (r *Room) nextQuestionsBroadcast() (RealTime, bool) {
 		return qs.lastSentAt + questionsInterval, true
 	}
 	next := qs.lastSentAt + countdownInterval
-	if qs.lastSentAt < qs.excusedDeadline { // the countdown of excused members ends then
-		next = min(next, qs.excusedDeadline)
+	// Excused members learn that their countdown has ended, and each countdown has a last probe.
+	for _, at := range []RealTime{qs.excusedDeadline, qs.excusedDeadline - lastProbeLead, qs.deadline - lastProbeLead} {
+		if qs.lastSentAt < at {
+			next = min(next, at)
+		}
 	}
 	return next, qs.deadline != 0 && r.state != frame.Paused
 }
@@ -509,13 +531,13 @@ func (r *Room) broadcastQuestions(now RealTime) {
 	}
 	questions.changed, questions.lastSentAt = false, now
 	r.markLatecomersAbsent()
-	shared := frame.Append(nil, 0, r.questionsFor(&member{})) // for members who have not answered
+	shared := frame.Append(nil, 0, r.questionsFor(&member{})) // for guests who have not answered
 	for _, c := range r.conns {
 		if c.member == nil {
 			continue
 		}
-		hasSecretAnswer := func(q question) bool { return q.Open && q.isAnsweredBy(c.member) }
-		if slices.ContainsFunc(questions.list, hasSecretAnswer) || r.countdownEnd(c.member) != questions.deadline {
+		hasAnswered := func(q question) bool { return q.isAnsweredBy(c.member) }
+		if c.member.isOwner || slices.ContainsFunc(questions.list, hasAnswered) || r.countdownEnd(c.member) != questions.deadline {
 			r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
 		} else {
 			r.sendFrame(c, shared)

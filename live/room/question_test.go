@@ -280,8 +280,7 @@ func TestQuestionsOfTheLesson(t *testing.T) {
 	l.same()
 }
 
-// The World waits at the moment of a lesson's question, even if the page that asks it is slow. It continues if no page
-// asks.
+// The World waits at the moment of a lesson's question, even if the page that asks it is slow.
 func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 74)
 	ada, fay := tabs[0], l.newTab("Fay", "")
@@ -314,10 +313,7 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	ada.conduct(frame.ExpectStep, 0, uint64(due))
 	fay.ask(frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	stands(15 * Second)
-	l.until(10 * Second)
-	if l.room.world.Now() == due {
-		t.Error("the World waits for a question that nobody asks")
-	}
+	stands(Minute)
 	ada.conduct(frame.SetQuestionMode, 0, 0)
 	l.rest(ada)
 	l.same()

@@ -8,7 +8,7 @@ import (
 
 // The results of a run are its closed questions that somebody has answered or missed. While such a question is on the
 // screens, it is in questions.list, and its right answer may still come. After that it never changes, and moves to
-// runResults. Tabs get both kinds as frame.ClosedQuestions.
+// runResults. Owners get both kinds as frame.ClosedQuestions.
 
 const (
 	// resultsBytesMax bounds the results of a run, by resultBytes. That is about 600 questions for a class of 30, and
@@ -16,8 +16,6 @@ const (
 	resultsBytesMax = 192 << 10
 	// interruptedRunsMax is how many runs that could not be replayed keep their results.
 	interruptedRunsMax = 2
-	// formerMembersKept is how many names stay taken after the room has dropped the results in which they occur.
-	formerMembersKept = 100
 	// formerMemberBytes is the most memory that an entry of Room.formerMembers takes.
 	formerMemberBytes = 32 + frame.NameMax
 )
@@ -102,26 +100,15 @@ func (r *Room) retireQuestions(matches func(question) bool) {
 	r.questions.list = remaining
 
 	for len(r.results.list) > 0 && r.results.bytes+formerMemberBytes*len(r.formerMembers) > resultsBytesMax {
-		r.noteMembersInResults()
 		r.results = r.results.withoutOldest()
 		r.trimFormerMembers()
 	}
 }
 
-// noteMembersInResults is called before the room drops results, which the page of an owner may still have.
-func (r *Room) noteMembersInResults() {
-	inResults := r.membersInResults()
-	for _, m := range r.members {
-		m.hadResults = m.hadResults || inResults[m.number]
-	}
-}
-
-// trimFormerMembers keeps the latest former members, and all who occur in the results that the room still has.
+// trimFormerMembers keeps those who occur in the results that the room still has.
 func (r *Room) trimFormerMembers() {
 	inResults := r.membersInResults()
-	olderCount := max(len(r.formerMembers)-formerMembersKept, 0)
-	older := slices.DeleteFunc(slices.Clone(r.formerMembers[:olderCount]), func(m frame.MemberName) bool { return !inResults[m.Member] })
-	r.formerMembers = slices.Concat(older, r.formerMembers[olderCount:])
+	r.formerMembers = slices.DeleteFunc(r.formerMembers, func(m frame.MemberName) bool { return !inResults[m.Member] })
 }
 
 // membersInResults returns the numbers of all who have answered or missed a question that the room still has.
@@ -156,11 +143,14 @@ func (r *Room) closedQuestions(rs *runResults) []frame.Question {
 	return list
 }
 
-// sendAllResults sends a tab all results that its member may see.
+// sendAllResults sends a tab all results, if its member is an owner.
 func (r *Room) sendAllResults(c *conn) {
+	if !c.member.isOwner {
+		return
+	}
 	for _, rs := range r.allResults() {
-		if f := r.resultsFor(c.member, rs, r.closedQuestions(rs)); len(f.List) > 0 || f.Dropped > 0 {
-			r.sendFrame(c, frame.Append(nil, 0, f))
+		if list := r.closedQuestions(rs); len(list) > 0 || rs.dropped > 0 {
+			r.sendFrame(c, r.resultsFrame(rs, list))
 		}
 	}
 }
@@ -176,11 +166,8 @@ func (r *Room) broadcastResults() {
 	}
 
 	for _, c := range r.conns {
-		if c.member == nil {
-			continue
-		}
-		if f := r.resultsFor(c.member, r.results, questions.unsentResults); len(f.List) > 0 {
-			r.sendFrame(c, frame.Append(nil, 0, f))
+		if c.member != nil && c.member.isOwner {
+			r.sendFrame(c, r.resultsFrame(r.results, questions.unsentResults))
 		}
 	}
 	questions.unsentResults = nil
@@ -195,27 +182,9 @@ func (r *Room) sendFinalResults() {
 	r.broadcastResults()
 }
 
-// resultsFor returns some results of a run as a member may see them.
-func (r *Room) resultsFor(m *member, rs *runResults, list []frame.Question) frame.ClosedQuestions {
-	f := frame.ClosedQuestions{Run: rs.run, Dropped: rs.dropped}
-	if m.isOwner {
-		f.List, f.Names = list, r.namesIn(list)
-		return f
-	}
-
-	for _, q := range list {
-		answer := slices.IndexFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == m.number })
-		switch {
-		case answer >= 0:
-			q.Given, q.Missed = q.Given[answer:answer+1], nil
-		case slices.Contains(q.Missed, m.number):
-			q.Given, q.Missed = nil, []uint32{m.number}
-		default:
-			continue
-		}
-		f.List = append(f.List, q)
-	}
-	return f
+// resultsFrame returns some results of a run, for owners.
+func (r *Room) resultsFrame(rs *runResults, list []frame.Question) []byte {
+	return frame.Append(nil, 0, frame.ClosedQuestions{Run: rs.run, Dropped: rs.dropped, List: list, Names: r.namesIn(list)})
 }
 
 // namesIn returns the names of all who have answered or missed one of the questions.

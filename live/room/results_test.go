@@ -70,7 +70,7 @@ func TestAnOwnerGetsTheAnswersGivenWhileAway(t *testing.T) {
 	l.kill()
 	ada.connect()
 
-	for _, x := range []*tab{ada, l.enter("Tablet", l.owner, ""), fay} {
+	for _, x := range []*tab{ada, l.enter("Tablet", l.owner, "")} {
 		var got []uint32
 		for _, q := range x.results(1) {
 			if len(q.Given) == 1 && q.Right != frame.NotKnownYet {
@@ -83,7 +83,7 @@ func TestAnOwnerGetsTheAnswersGivenWhileAway(t *testing.T) {
 	}
 }
 
-func TestGuestsGetOnlyTheirOwnResults(t *testing.T) {
+func TestGuestsGetNoResults(t *testing.T) {
 	l, ada, fay, gil := lessonRoom(t)
 	fay.choose(l.pose(ada, 1), 1)
 	l.until(Minute)
@@ -93,8 +93,8 @@ func TestGuestsGetOnlyTheirOwnResults(t *testing.T) {
 
 	for range 2 {
 		ada.expectResults(lessonRun, "1 [{2 1}] [3]; 2 [{3 3} {2 2}] []; [{2 Fay} {3 Gil}]")
-		fay.expectResults(lessonRun, "1 [{2 1}] []; 2 [{2 2}] []")
-		gil.expectResults(lessonRun, "1 [] [3]; 2 [{3 3}] []")
+		fay.expectResults(lessonRun, "")
+		gil.expectResults(lessonRun, "")
 		hal.expectResults(lessonRun, "")
 		l.kill()
 		for _, x := range l.tabs {
@@ -188,6 +188,7 @@ func TestAPhoneWithoutNetworkMissesNothing(t *testing.T) {
 		"she is online":      {want: "1 [{3 1}] [2]; [{2 Fay} {3 Gil}]"},
 		"from just before":   {0, Minute, "1 [{3 1}] []; [{3 Gil}]"},
 		"from just after":    {3 * Second, Minute, "1 [{3 1}] []; [{3 Gil}]"},
+		"near the end":       {19 * Second, Minute, "1 [{3 1}] []; [{3 Gil}]"},
 		"until near the end": {0, 17 * Second, "1 [{3 1}] []; [{3 Gil}]"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -312,7 +313,97 @@ func TestNamesakesCanBeToldApart(t *testing.T) {
 	for _, m := range ada.room.Members {
 		names = append(names, m.Name)
 	}
-	if got, want := strings.Join(names, ", "), "Ada, Hal (3), fay (4), Hal, Hal (7), Hal (8), Somebody, Somebody (9), Ada"; got != want {
+	if got, want := strings.Join(names, ", "), "Ada, Hal (3), fay, Hal, Hal (7), Hal (8), Somebody, Somebody (9), Ada"; got != want {
 		t.Errorf("the members are %s, want %s", got, want)
+	}
+}
+
+func TestAGuestGetsOnlyCountsAndTheirOwnAnswer(t *testing.T) {
+	l, ada, fay, gil := lessonRoom(t)
+	hal := l.guest("Hal")
+	gil.choose(l.pose(ada, 1), 3)
+	fay.choose(1, 1)
+	l.until(Minute)
+	expect := func(x *tab, want string) {
+		t.Helper()
+		if q := x.asked.List[0]; fmt.Sprint(q.Given, q.Missed) != want {
+			t.Errorf("%s gets %+v, want %s", x.name, q, want)
+		}
+	}
+	expect(ada, "[{3 3} {2 1}] [4]")
+	expect(fay, "[{2 1} {0 3}] [0]")
+	expect(hal, "[{0 1} {0 3}] [0]")
+
+	ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: hal.joined.Member})
+	l.until(Second)
+	expect(hal, "[{3 3} {2 1}] [4]")
+}
+
+func TestAnIdleStudentMissesEachQuestionOnBothRelays(t *testing.T) {
+	onBothRelays(t, func(t *testing.T, wait func(*lab, RealTime)) {
+		l, ada, _, gil := lessonRoom(t)
+		for step := range uint64(4) {
+			gil.choose(l.pose(ada, step+1), 1)
+			l.until(20 * Second)
+			ada.conduct(frame.Pause, 0, 0)
+			wait(l, Minute)
+			ada.conduct(frame.Play, 0, 0)
+		}
+		ada.expectResults(lessonRun, "1 [{3 1}] [2]; 2 [{3 1}] [2]; 3 [{3 1}] [2]; 4 [{3 1}] [2]; [{2 Fay} {3 Gil}]")
+	})
+}
+
+// Fay's phone is offline for a part of the countdown, and back for its end.
+func TestTheRoomRemembersThatAPhoneWasOffline(t *testing.T) {
+	for name, interrupt := range map[string]func(l *lab, ada, fay *tab){
+		"a restart": func(l *lab, _, fay *tab) {
+			l.until(14 * Second)
+			l.kill()
+			fay.noPings = false
+			for _, x := range l.tabs {
+				x.connect()
+			}
+		},
+		"hibernation": func(l *lab, ada, fay *tab) {
+			ada.conduct(frame.Pause, 0, 0)
+			l.hibernate(30 * Second)
+			fay.noPings = false
+			fay.say(frame.ProbeReply{})
+			ada.conduct(frame.Play, 0, 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, ada, fay, gil := lessonRoom(t)
+			gil.choose(l.pose(ada, 1), 1)
+			fay.noPings = true
+			interrupt(l, ada, fay)
+			l.until(Minute)
+			ada.expectResults(lessonRun, "1 [{3 1}] []; [{3 Gil}]")
+		})
+	}
+}
+
+func TestTheLastProbeComesASecondBeforeTheEnd(t *testing.T) {
+	for _, isExcused := range []bool{false, true} {
+		l, ada, fay, gil := lessonRoom(t)
+		l.room.members[1].isExcused, l.room.members[1].wasIdle = isExcused, isExcused
+		l.room.dirty, l.room.stateChanged = true, true
+		ada.conduct(frame.AskQuestion, 0, 1)
+		l.until(Second / 2)
+		gil.choose(1, 1)
+		l.until(l.room.countdownEnd(l.room.members[1]) - l.now - 1100*Millisecond)
+		fay.noPings = true
+		l.until(5 * Second)
+		ada.expectResults(lessonRun, "1 [{3 1}] []; [{3 Gil}]")
+	}
+}
+
+// These decide whether a member is asked, and has time to answer.
+func TestARestartKeepsWhoIsAsked(t *testing.T) {
+	l, _, _, _ := lessonRoom(t)
+	l.room.excusedWaits, l.room.members[1].nextRoutineQuestion = 7, 8
+	l.stop()
+	if waits, next := l.room.excusedWaits, l.room.members[1].nextRoutineQuestion; waits != 7 || next != 8 {
+		t.Errorf("the room has restored %d and %d", waits, next)
 	}
 }

@@ -12,7 +12,8 @@ import (
 
 // Owners may do everything. An owner has come with the room's key, or was appointed by another owner. The key is in the
 // link that a teacher opens on another device, and it is valid until the creator replaces it. The others may do what the
-// owners allow (frame.Rights), but they never play or pause the run. None of this changes while an owner is away.
+// owners allow (frame.Rights), but they never play or pause the run, and do not act while a lesson runs. None of this
+// changes while an owner is away.
 
 // nodesOf returns the nodes whose seats a member holds.
 func (r *Room) nodesOf(m *member) (nodes consensus.NodeSet) {

@@ -11,8 +11,9 @@ import (
 )
 
 // When the World waits, everybody in the room waits with it. It waits for tabs that run a node, for members who
-// were asked a question, and for a lesson (lesson.go). Each wait ends at waitDeadline. For a question, the World first runs
-// up to questionStopTime. Then the time for the answers begins (updateAnswerTimer). It stands still while the room is paused.
+// were asked a question, and for a lesson (lesson.go). Each wait ends at waitDeadline, except that for an absent owner.
+// For a question, the World first runs up to questionStopTime. Then the time for the answers begins (updateAnswerTimer).
+// It stands still while the room is paused.
 
 // freeWait is the part of each wait for a tab that costs no credit. The room has a credit of milliseconds for longer
 // waits, which comes back slowly. So a slow tab cannot slow down the run for long.
@@ -169,17 +170,20 @@ func (r *Room) updateAnswerTimer(now RealTime) {
 	if until := r.readingDeadline(); until != 0 && now >= until {
 		r.endReading()
 	}
+	questions := &r.questions
+	if questions.awaitsOwner && (r.isReading() || !r.awaitsLessonStep()) {
+		questions.awaitsOwner = false
+		r.setAnswerDeadline(0)
+	}
 	if r.unattended || r.isReading() {
 		return
 	}
-	questions := &r.questions
+
 	isAtQuestion := r.world.Now() >= r.questionStopTime()
 	switch {
-	case r.awaitsLessonStep() && questions.deadline == 0:
-		if r.currentWork == nil && !r.stoppedMidway { // the page needs all events of this moment to find the step
-			r.requestFlush(nil)
-			r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
-		}
+	case r.awaitsLessonStep():
+		r.awaitPage(now)
+		return
 	case isAtQuestion && questions.deadline == 0:
 		r.startAnswerTimer(now)
 	case !isAtQuestion && questions.deadline != 0:
@@ -188,6 +192,7 @@ func (r *Room) updateAnswerTimer(now RealTime) {
 	if questions.deadline != 0 && r.currentWork == nil && now >= r.waitDeadline() {
 		r.closeQuestions()
 	}
+	r.holdLessonWithoutLeader()
 }
 
 // startAnswerTimer starts the time for answers. It decides once whether excused members are waited for. Otherwise the
@@ -268,14 +273,11 @@ func (qs *questions) extendCountdown(span RealTime) {
 // closeQuestions closes the questions for which the World has waited, and excuses those who have not answered.
 func (r *Room) closeQuestions() {
 	questions := &r.questions
-	if questions.deadline == 0 {
+	if questions.deadline == 0 || r.awaitsLessonStep() { // the wait for a page is not one for answers
 		return
 	}
-	if r.awaitsLessonStep() { // it has waited for a page, and not for answers
-		questions.lessonStopTime = 0
-		r.setAnswerDeadline(0)
-		return
-	}
+	r.dirty = true
+
 	var idle []uint32
 	for i := range questions.list {
 		if q := &questions.list[i]; q.Open {

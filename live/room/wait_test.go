@@ -11,8 +11,8 @@ import (
 
 const lessonScript = "nodes 5\nclients 1\nseed 1\nlatency 10ms jitter 10ms patience 150ms\nat 400ms request c1: set x 1\nat 600ms crash n3\nat 1.3s restart n3\n"
 
-// At each moment at which the run can come to a question of the lesson, before or after one for a node, the World goes on
-// when no page asks it.
+// At each moment at which the run can come to a question of the lesson, before or after one for a node, the World waits
+// there when no page asks it.
 func TestNobodyAsksTheQuestionOfTheLesson(t *testing.T) {
 	for due := 180 * consensus.Millisecond; due <= 200*consensus.Millisecond; due += 2 * consensus.Millisecond {
 		l, tabs := class(t, classScript, 75)
@@ -21,11 +21,15 @@ func TestNobodyAsksTheQuestionOfTheLesson(t *testing.T) {
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
 		ada.conduct(frame.ExpectStep, 0, uint64(due))
 		ada.conduct(frame.Play, 0, 0)
-		for end := l.now + 5*Minute; l.now < end && l.room.world.Now() < 300*consensus.Millisecond; {
-			l.until(Second)
+		l.until(5 * Minute)
+		if at := l.room.world.Now(); at != due || tabs[1].asked.LessonWait != frame.WaitsForOwner {
+			t.Errorf("with a question at %v, the World stands at %v, and the room says %+v", due, at, tabs[1].asked)
 		}
-		if at := l.room.world.Now(); at < 300*consensus.Millisecond {
-			t.Errorf("with a question at %v, the World stands at %v after five minutes", due, at)
+
+		ada.conduct(frame.ExpectStep, 0, 0)
+		l.until(Minute)
+		if l.room.world.Now() == due {
+			t.Errorf("the World stays at %v after the page has given up the question", due)
 		}
 	}
 }

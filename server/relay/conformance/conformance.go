@@ -64,6 +64,7 @@ func Run(t *testing.T, r Relay) {
 		{"replacing the owner key", testReplacingOwnerKey},
 		{"results", testResults},
 		{"a missed question", testMissedQuestion},
+		{"a lesson belongs to its owner", testLessonBelongsToOwner},
 		{"pings", testPings},
 		{"many runs", testManyRuns},
 		{"owners and sleepers", testOwnersAndSleep},

@@ -9,7 +9,7 @@ import (
 	"parley/server/relay/bot"
 )
 
-// testResults checks that a room keeps the answers to its questions, and gives each member those that they may see.
+// testResults checks that a room keeps the answers to its questions, and gives them to owners.
 func testResults(t *testing.T, r Relay) {
 	c := r.openLesson(t)
 	c.answerTwoQuestions()
@@ -37,6 +37,24 @@ func testMissedQuestion(t *testing.T, r Relay) {
 	c.expectResults(ownerBot, 1, "1 [] [2]; [{2 Bot 2}]")
 }
 
+// restartWithAnIdleGuest checks that a guest who stays idle misses the next question too, although the room was restored
+// in between. On Cloudflare that happens in each long pause. The other guest loses the network shortly before the end.
+func (c *classroom) restartWithAnIdleGuest() {
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: 1})
+	c.waitUntil(secondGuest, func(v *bot.View) bool { return v.Questions.MillisLeft > 0 && v.Questions.MillisLeft <= 4500 })
+	wake := c.bots[secondGuest].Sleep()
+	c.expectResults(ownerBot, 1, "1 [] [2]; [{2 Bot 2}]")
+	wake()
+
+	c.restartRelay(reconnectAtOnce)
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: 2})
+	c.getReply(secondGuest, frame.Choose{QuestionNumber: 2, Choice: 1})
+	c.expectResults(ownerBot, 2, "2 [{3 1}] [2]; [{2 Bot 2} {3 Bot 3}]")
+	for i := range c.bots {
+		c.leaveRoom(i)
+	}
+}
+
 // openLesson plays a lesson in a room with an owner and two guests.
 func (r Relay) openLesson(t *testing.T) *classroom {
 	t.Helper()
@@ -62,10 +80,14 @@ func (c *classroom) answerTwoQuestions() {
 	}
 }
 
-// checkResults checks what a guest gets on returning, and an owner on another device after a guest was removed.
+// checkResults checks what a guest gets, and an owner on another device after a guest was removed.
 func (c *classroom) checkResults() {
-	c.connectBot(firstGuest, c.killBot(firstGuest))
-	c.expectResults(firstGuest, 2, "1 [{2 1}] []; 2 [{2 2}] []; []")
+	v := c.waitUntil(firstGuest, func(v *bot.View) bool {
+		return slices.ContainsFunc(v.Questions.List, func(q frame.Question) bool { return q.Number == 2 && !q.Open })
+	})
+	if got := fmt.Sprint(v.Questions.List[0].Given, v.Results.List); got != "[{2 2} {0 4}] []" {
+		c.Errorf("a guest has the answers and results %s, want only counts and their own answer", got)
+	}
 
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Remove, Member: c.bots[secondGuest].View().Joined.Member})
 	c.addBot(c.room.Token)

@@ -370,6 +370,7 @@ func RunRestartTests(t *testing.T, r Relay) {
 		c.leaveRoom(i)
 	}
 	r.openLesson(t).restartWithResults()
+	r.openLesson(t).restartWithAnIdleGuest()
 	r.openClassroom(t, 1, "nodes 9\nclients 3\npace 100/s\n").restartWhileFast()
 }
 
@@ -481,6 +482,7 @@ func (c *classroom) restartInLesson() {
 		}
 	}
 
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.ExpectStep})
 	c.getReply(secondGuest, frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	// The run continues to the questions of the first election.
 	c.waitUntil(ownerBot, func(v *bot.View) bool {

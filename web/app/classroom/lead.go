@@ -46,8 +46,14 @@ func (mode *roomMode) leadLesson() {
 		mode.sendOnce(&progress.leading.lastStepRequest, frame.Conduct{Verb: frame.ShowStep, Value: uint64(step), Millis: uint32(millis)})
 		step = progress.skipTasks(step + 1)
 		asksFirst = mode.owesQuestion(step)
-	case wait == frame.WaitsForPage:
+	case wait != frame.NoLessonWait && progress.leading.missedTime != now:
 		progress.leading.missedTime = now
+		progress.leading.lastExpectation = frame.Conduct{} // the stop may be that of another page, or the relay's own
+	}
+
+	if step > len(progress.steps) {
+		mode.sendOnce(&progress.leading.lastExpectation, frame.Conduct{Verb: frame.EndLesson, Value: uint64(room.Status.RunNumber)})
+		return
 	}
 
 	due := progress.dueTime(step, asksFirst)

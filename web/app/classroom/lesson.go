@@ -135,7 +135,7 @@ func (mode *roomMode) switchLesson(name string) {
 }
 
 // findSteps locates the steps that the run has reached, and shows the one that the relay shows. It shows a later one if
-// the run has passed that, which happens while no owner is there.
+// the run has passed that, which can happen after an owner has changed the run.
 func (l *roomLesson) findSteps(r *live.Room) {
 	side := r.Side()
 	l.framesSinceSearch = 0
@@ -333,10 +333,10 @@ func (c *Classroom) YieldsToLessonText(q *frame.Question) bool {
 // ShowsLogs reports whether the current step of the lesson shows the logs.
 func (c *Classroom) ShowsLogs() bool { return c.ws.Mode.(*roomMode).lesson.showsLogs }
 
-// IsLessonRunning reports whether the room runs a lesson that has more steps. Actions of members would then change its run.
+// IsLessonRunning reports whether the room runs a lesson that has more steps. Only owners may act then.
 func (c *Classroom) IsLessonRunning() bool {
-	mode, ok := c.ws.Mode.(*roomMode)
-	return ok && mode.lesson.hasMoreSteps()
+	r := c.Room()
+	return r != nil && r.Status.IsLessonRunning()
 }
 
 // LessonStatus returns the text of the current step of the room's lesson, or "" if there is none. From a question of the
@@ -384,8 +384,8 @@ func (c *Classroom) loadLesson(name string, playAtOnce bool) {
 			c.ws.Player.Fail(why)
 		default:
 			r.LoadLesson(name, script)
+			r.SendRequest(expectStep(nonZeroStopTime(0))) // the run waits until this page has found its first step
 			if playAtOnce {
-				r.SendRequest(expectStep(nonZeroStopTime(0))) // the run waits until this page has found its first step
 				r.SetPlaying(true)
 			}
 		}

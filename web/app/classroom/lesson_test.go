@@ -12,6 +12,7 @@ import (
 	"parley/web/app/classroom"
 	"parley/web/app/page/pagetest"
 	"parley/web/lesson"
+	"parley/web/render/model/view"
 )
 
 // In each run of each lesson, the World stops at the moment of each text and each question, in their order. It skips
@@ -67,7 +68,7 @@ func TestARoomStopsAtEachStepOfEachLesson(t *testing.T) {
 	}
 }
 
-// Without an owner, each page follows the run by itself.
+// A page follows a run that has passed steps by itself.
 func TestAPageThatNobodyLeadsSkipsTasks(t *testing.T) {
 	all, _ := pagetest.AllLessons()
 	r := pagetest.LessonRelay(t, 0)
@@ -208,6 +209,8 @@ func TestALessonThatArrivesLateInARoom(t *testing.T) {
 	p.Acted(out.Fetches[1])
 	p.Acted(out.Fetches[0])
 	pagetest.Expect(t, "the summary stands in place of the task", strings.HasPrefix(p.Classroom.LessonStatus(), "A leader stays in charge only while"), true)
+	pagetest.Expect(t, "the lesson runs until the room says otherwise", p.Classroom.IsLessonRunning(), true)
+	r.Change(func(room *frame.Room) { room.LessonEnded = true })
 	pagetest.Expect(t, "the lesson runs after its last step", p.Classroom.IsLessonRunning(), false)
 
 	r.Owns()
@@ -310,4 +313,45 @@ func TestALessonThatCannotBeLoadedIsAnErrorOnBothScreens(t *testing.T) {
 	teacher.SetPlatform(&lessonServer{lists: []string{"<html>Not found</html>"}})
 	teacher.Classroom.LoadNextRun(classroom.NextLessonPrefix + "missing")
 	pagetest.Contains(t, "the teacher's notices", teacher.Notices(), "could not be loaded")
+}
+
+func TestAPhoneOffersNoActionDuringALesson(t *testing.T) {
+	for _, mode := range []frame.QuestionMode{frame.AsksNever, frame.AsksAndWaits} {
+		r := pagetest.LessonRelay(t, 300*ms)
+		r.Room.Rights, r.Room.Seats[0] = frame.MayAct, frame.Seat{Member: r.Me, State: frame.SeatInTab}
+		p, _ := pagetest.InRoom(t, r)
+		r.Say(frame.Questions{Mode: mode})
+		p.Selection.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
+		for _, hasEnded := range []bool{false, true} {
+			r.Change(func(room *frame.Room) { room.LessonEnded = hasEnded })
+			v := p.Screen()
+			buttons := pagetest.Enabled(slices.Concat(v.Popover.Buttons, v.Acts.NodeButtons))
+			offers := []bool{strings.Contains(buttons, "timeout"), v.Acts.CanCrash, v.Acts.CanRequest, !p.Traits().HidesRequests}
+			if slices.Contains(offers, !hasEnded) {
+				t.Errorf("mode %d, the lesson has ended: %t; the phone offers %v and %q", mode, hasEnded, offers, buttons)
+			}
+		}
+	}
+}
+
+func TestAPhoneSaysWhomTheLessonWaitsFor(t *testing.T) {
+	r := pagetest.LessonRelay(t, 600*ms)
+	r.Room.State, r.Room.Members[0].Connected = frame.Playing, false
+	p, _ := pagetest.InRoom(t, r)
+	p.Narrow = true
+	r.Say(frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2, LessonWait: frame.WaitsForOwner})
+	pagetest.Expect(t, "the bar", p.Screen().Bar.StatusText, "The lesson is waiting for Anna.")
+	pagetest.Expect(t, "the card", p.Screen().Card.Title, "The lesson is waiting for Anna.")
+}
+
+// The relay may stop where this page expects no step: it had no owner, or has kept the stop of another page.
+func TestAPageNamesItsStopAgainIfTheRelayWaitsElsewhere(t *testing.T) {
+	r := pagetest.LessonRelay(t, 500*ms)
+	pagetest.InRoom(t, r)
+	r.Owns()
+	r.Say(frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2})
+	r.LessonRequests()
+	waits := frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2, LessonWait: frame.WaitsForOwner}
+	r.Say(waits, waits)
+	pagetest.Expect(t, "the requests", r.LessonRequests(), "expect 600ms; ")
 }

@@ -103,6 +103,9 @@ func (c *Card) fillClass(p *page.Page, r *live.Room) {
 	} else if r.Purpose != live.ForProjector {
 		c.addParagraph(texts.Get("play.nothing." + string(role)))
 	}
+	if r.Questions.LessonWait == frame.WaitsForOwner {
+		c.Title = r.StatusText()
+	}
 	if !role.AnswersQuestions() {
 		c.addClassOverview(p, r)
 	} else if r.IsConnected() && !p.Classroom.IsLessonRunning() && !owesAnswer(r, q) {
@@ -224,7 +227,7 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 			c.addParagraph("**" + violation.Name + "**: " + violation.Text)
 		}
 	}
-	if showsLessonText := r.Status.Lesson != "" && c.Question == ""; !showsLessonText {
+	if showsLessonText := r.Status.Lesson != "" && c.Question == ""; !showsLessonText && r.IsOwner() {
 		c.addNodeAnswers(run, r, q)
 	}
 	if names := r.AwaitedNames(); r.Questions.MillisLeft > 0 && len(names) > 0 {

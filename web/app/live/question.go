@@ -12,7 +12,12 @@ import (
 
 // AwaitedNames returns the members whose answers the run waits for: first those with a node ("N3 Ada"), then the
 // others, each once. Owners without a node need not answer, nor do members who are excused from all questions.
+// A guest is not told who has answered, and gets none.
 func (r *Room) AwaitedNames() []string {
+	if !r.IsOwner() {
+		return nil
+	}
+
 	var nodeNames, otherNames []string
 	for i := range r.Status.Members {
 		m := &r.Status.Members[i]
@@ -156,7 +161,7 @@ func (r *Room) LastAskedStep() (step int) {
 	return step
 }
 
-// WaitsForLesson reports whether the run is paused so that the members can read a text of its lesson.
+// WaitsForLesson reports whether the run is paused at a step of its lesson, for its readers or for an owner.
 func (r *Room) WaitsForLesson() bool { return r.Questions.LessonWait != frame.NoLessonWait }
 
 // EndReading lets the lesson go on after the text that is shown. Unlike Play, it cannot close a question that has just come.

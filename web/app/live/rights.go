@@ -35,6 +35,8 @@ func (r *Room) WhyCannotAct() string {
 		return ""
 	case !r.IsConnected():
 		return r.StatusText()
+	case !r.IsOwner() && r.Status.IsLessonRunning():
+		return texts.Get("room.lesson-only", "who", r.NameOf(r.OwnerNumber()))
 	case !r.IsOwner() && mayOnlyWatch:
 		return texts.Get("room.not-allowed", "who", r.NameOf(r.OwnerNumber()))
 	case r.Status.State == frame.Lobby:
@@ -50,8 +52,10 @@ func (r *Room) WhyForbidden(a scenario.Action) string {
 		heldFor = f.To
 	}
 	switch myNodes := r.NodesOf(r.MyNumber); {
-	case r.IsOwner() || r.Status.Rights.Allows(&a, myNodes, heldFor):
+	case r.IsOwner() || r.Status.GuestRights().Allows(&a, myNodes, heldFor):
 		return ""
+	case r.Status.IsLessonRunning():
+		return texts.Get("room.lesson-only", "who", r.NameOf(r.OwnerNumber()))
 	case a.Kind == scenario.Manual || a.Kind == scenario.Automatic:
 		return r.WhyOwnersOnly()
 	case myNodes.Len() > 0 && r.Status.Rights >= frame.MayControlNode:

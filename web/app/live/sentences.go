@@ -185,6 +185,8 @@ func (r *Room) StatusText() string {
 		return texts.Get("room.paused")
 	case r.Status.State == frame.Over:
 		return texts.Get("room.over")
+	case r.Questions.LessonWait == frame.WaitsForOwner:
+		return texts.Get("room.awaits-owner", "who", r.NameOf(r.OwnerNumber()))
 	case r.Questions.MillisLeft > 0:
 		return texts.Get("room.waits")
 	case r.WaitsForLesson():

@@ -86,6 +86,7 @@ func TestTheWall(t *testing.T) {
 	if r.Joined[0].Token != "" {
 		t.Errorf("the wall takes the place of the tab that has opened it: %+v", r.Joined[0])
 	}
+	r.Owns()
 	for request := uint32(0); request == 0; { // the first vote that is asked for
 		r.Run(consensus.Millisecond)
 		for i := range p.Side().Run.Len() {
@@ -128,6 +129,13 @@ func TestTheWall(t *testing.T) {
 	if len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {
 		t.Errorf("in the end the answers are %+v", c.Answers)
 	}
+
+	// A guest is not told who has answered what.
+	r.Change(func(room *frame.Room) { room.Members[r.Me-1].Owner = false })
+	pagetest.Expect(t, "the rows on a guest's wall", len(card(0).Table), 0)
+	lead.Open = true
+	pagetest.Expect(t, "a guest's wall names those who are awaited", strings.Contains(fmt.Sprint(card(5_000).ResultText), "Dora"), false)
+	r.Owns()
 	p.Acted(p.PressCardBack)
 	if p.Screen().RoomPart == "wall" {
 		t.Error("nothing leads back from the wall")

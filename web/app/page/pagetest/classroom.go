@@ -61,6 +61,8 @@ func (r *Relay) FollowLesson(mode frame.QuestionMode, onStop func(request frame.
 			switch c.Verb {
 			case frame.ExpectStep:
 				stopTime = consensus.Time(c.Value)
+			case frame.EndLesson:
+				stopTime = 0
 			case frame.ShowStep:
 				state.LessonStep = uint32(c.Value)
 				state.LessonWait = frame.WaitsForReaders

@@ -130,6 +130,8 @@ func (r *Relay) take(b []byte) bool {
 			r.Room.State = frame.Playing
 		case frame.Pause:
 			r.Room.State = frame.Paused
+		case frame.EndLesson:
+			r.Room.LessonEnded = true
 		case frame.SetRights:
 			r.Room.Rights = frame.Rights(f.Value)
 		case frame.GiveSeat:
@@ -145,6 +147,7 @@ func (r *Relay) take(b []byte) bool {
 		r.Chosen = append(r.Chosen, f)
 	case frame.Load:
 		r.Loads, r.Lesson = append(r.Loads, f.Script), f.Lesson
+		r.Room.LessonEnded = false
 		if r.RefusedLoads > 0 {
 			r.RefusedLoads--
 			say(number, frame.Refused{Why: "this run is too large for a room"})
