@@ -23,6 +23,8 @@ type Browser struct {
 	sockets []*socket // by peer, from 1
 	queue   []func()  // calls that must wait, because a platform may not call back
 	counter uint64
+
+	persist func() // stores the room before its frames are sent; may be nil
 }
 
 // NewBrowser returns a browser with one tab, which has reloaded the page of a visitor.
@@ -134,6 +136,9 @@ func (b *Browser) turn() (busy bool) {
 	b.Room.Tick(b.now)
 	outs := b.Room.TakeOuts()
 	busy = busy || len(outs) > 0 || b.Room.Stats().Events != events
+	if b.persist != nil {
+		b.persist()
+	}
 
 	for _, out := range outs {
 		s := b.sockets[out.Peer-1]
@@ -197,6 +202,7 @@ type socket struct {
 	room   *room.Room
 	peer   room.Peer
 	number uint32
+	opener *socket // in Browser.sockets: the one that the worker holds, which it uses again for its next connection
 }
 
 func (p *Visitor) newSocket(w *live.Worker) (tab.Platform, error) {
@@ -209,6 +215,7 @@ func (s *socket) Connect(number uint32, _ string) {
 	s.peer = room.Peer(len(b.sockets) + 1)
 	s.number = number
 	connected := *s
+	connected.opener = s
 	b.sockets = append(b.sockets, &connected)
 	s.room.Connect(b.now, s.peer, 0)
 	b.queue = append(b.queue, func() { s.worker.Tab().SocketOpened(number) })

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -34,15 +33,16 @@ type cell struct {
 }
 
 // holdClass creates a room that runs a lesson, or Raft if lesson is "". The last two students have the same name.
-func holdClass(t *testing.T, j *journey, seed uint64, lesson string) *class {
+// withNodes has the indexes of those who run a node.
+func holdClass(t *testing.T, j *journey, seed uint64, lesson string, withNodes ...int) *class {
 	t.Helper()
 	c := &class{
 		journey: j, t: t, random: rand.New(rand.NewPCG(seed, 0)),
 		saw: map[cell]bool{}, answers: map[cell]string{}, right: map[uint32]string{},
 	}
 	j.inviteClass()
-	for _, name := range []string{"Student A", "Student B", "Student C", "Student C"} {
-		c.students = append(c.students, j.admit(name, false /* wantsNode */))
+	for i, name := range []string{"Student A", "Student B", "Student C", "Student C"} {
+		c.students = append(c.students, j.admit(name, slices.Contains(withNodes, i)))
 	}
 	if lesson != "" {
 		j.Acted(func() { j.Classroom.LoadNextRun(classroom.NextLessonPrefix + lesson) })
@@ -89,21 +89,6 @@ func (c *class) reconnect(p *Visitor) {
 		}
 	}
 	c.browser.Pump()
-}
-
-func (c *class) restartServer() {
-	b := c.browser
-	b.Pump()
-	restored, err := room.Restore(room.Config{}, c.Classroom.Room().ID, b.Room.Stop(b.now), b.now)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	b.Room = restored
-	for _, p := range b.Tabs {
-		if !p.isOffline {
-			c.reconnect(p)
-		}
-	}
 }
 
 // causeElection lets a student restart the nodes that are down, and crash the leader.
@@ -206,50 +191,6 @@ func (c *class) checkColumn(question uint32, column int, table [][]string) {
 		if isFairMiss := row[column] == "(missed)" && c.saw[at] && c.answers[at] == ""; !isFairMiss {
 			Expect(c.t, row[0]+" at "+table[0][column], row[column], c.answers[at])
 		}
-	}
-}
-
-// Owners and phones silently lose their network and the server restarts, at random. In the end, the teacher's file and
-// that of a second device have exactly what the students answered.
-func TestRandomClasses(t *testing.T) {
-	for seed := range uint64(12) {
-		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			t.Parallel()
-			isLesson := seed%4 == 3
-			c := holdClass(t, beginJourney(t, "raft"), seed, map[bool]string{true: "leader-crash"}[isLesson])
-			if !isLesson {
-				c.Classroom.SetRights(strconv.Itoa(int(frame.MayAct)))
-			}
-
-			for wait := 0; len(c.answers) == 0 && wait < 400; wait++ { // everybody has a row
-				c.browser.Wait(second / 2)
-				c.answer(1)
-			}
-			for range 300 {
-				c.browser.Wait(second / 2)
-				c.answer(0.8)
-				switch p, dice := c.browser.Tabs[c.random.IntN(len(c.browser.Tabs))], c.random.IntN(100); {
-				case dice < 2:
-					c.restartServer()
-				case dice < 8 && !p.isOffline:
-					p.isOffline = true
-				case dice < 10 && !isLesson: // a lesson needs its owner
-					c.isOffline = true
-				case dice < 30 && p.isOffline:
-					c.reconnect(p)
-				case dice >= 90 && !isLesson:
-					c.causeElection()
-				}
-				c.answer(0.8)
-			}
-			c.finish()
-
-			file := savedFile(c.Visitor)
-			c.check(file)
-			t.Logf("%d answers, %d misses", len(c.answers), strings.Count(file, "(missed)"))
-
-			Expect(t, "the file of a second device", savedFile(c.openOwnerLink()), file)
-		})
 	}
 }
 

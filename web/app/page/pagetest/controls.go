@@ -6,9 +6,9 @@ import (
 	"github.com/vugu/vugu"
 )
 
-// findButton renders the page, and returns the click handler of the button whose id or data-act is name. It returns nil
-// if there is no such button, or if an attribute hides or disables it. It knows nothing of style sheets.
-func (p *Visitor) findButton(name string) (onClick func(vugu.DOMEvent)) {
+// buttons renders the page, and returns the click handlers of its buttons by their id and their data-act. It leaves out
+// those that an attribute hides or disables, and knows nothing of style sheets.
+func (p *Visitor) buttons() map[string]func(vugu.DOMEvent) {
 	screen := p.Screen()
 	env, err := vugu.NewBuildEnv()
 	if err != nil {
@@ -17,34 +17,37 @@ func (p *Visitor) findButton(name string) (onClick func(vugu.DOMEvent)) {
 	results := env.RunBuild(&screen)
 
 	isOff := func(a vugu.VGAttribute) bool { return a.Key == "hidden" || a.Key == "disabled" }
-	isName := func(a vugu.VGAttribute) bool { return (a.Key == "id" || a.Key == "data-act") && a.Val == name }
+	handlers := map[string]func(vugu.DOMEvent){}
 	var visit func(n *vugu.VGNode)
 	visit = func(n *vugu.VGNode) {
-		switch {
-		case n.Component != nil:
+		if n.Component != nil {
 			for _, out := range results.ResultFor(n.Component).Out {
 				visit(out)
 			}
-		case slices.ContainsFunc(n.Attr, isOff):
-		case slices.ContainsFunc(n.Attr, isName):
-			for _, handler := range n.DOMEventHandlerSpecList {
-				if handler.EventType == "click" {
-					onClick = handler.Func
+			return
+		}
+		if slices.ContainsFunc(n.Attr, isOff) {
+			return
+		}
+
+		for _, handler := range n.DOMEventHandlerSpecList {
+			for _, a := range n.Attr {
+				if handler.EventType == "click" && (a.Key == "id" || a.Key == "data-act") {
+					handlers[a.Val] = handler.Func
 				}
 			}
-		default:
-			for child := n.FirstChild; child != nil; child = child.NextSibling {
-				visit(child)
-			}
+		}
+		for child := n.FirstChild; child != nil; child = child.NextSibling {
+			visit(child)
 		}
 	}
 
 	visit(&vugu.VGNode{Component: &screen})
-	return onClick
+	return handlers
 }
 
 // HasButton reports whether the page has an enabled button with this id or data-act.
-func (p *Visitor) HasButton(name string) bool { return p.findButton(name) != nil }
+func (p *Visitor) HasButton(name string) bool { return p.buttons()[name] != nil }
 
 // Press clicks the button with this id or data-act, and handles all frames that follow.
 func (p *Visitor) Press(name string) {
@@ -62,7 +65,7 @@ func (p *Visitor) DoubleClick(name string) {
 // click sends a click that is the count-th in quick succession.
 func (p *Visitor) click(name string, count float64) {
 	p.T.Helper()
-	onClick := p.findButton(name)
+	onClick := p.buttons()[name]
 	if onClick == nil {
 		p.T.Fatalf("the button %q is missing or disabled; the headline is %q", name, p.Screen().Top.Headline)
 	}

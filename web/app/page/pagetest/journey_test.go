@@ -233,7 +233,7 @@ func (j *journey) race(tabs ...*Visitor) {
 		if tab.Viewpoint() == consensus.None {
 			button = "card-on"
 		}
-		tab.findButton(button)(nil)
+		tab.buttons()[button](nil)
 	}
 	j.await("two open proposals", func(s *player.Side) bool {
 		ops := operations(s)

@@ -23,7 +23,7 @@ func key(name string) gesture {
 func button(names ...string) gesture {
 	return func(p *Visitor) func() {
 		for _, name := range names {
-			if onClick := p.findButton(name); onClick != nil {
+			if onClick := p.buttons()[name]; onClick != nil {
 				return func() { onClick(nil) }
 			}
 		}
