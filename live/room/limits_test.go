@@ -118,7 +118,7 @@ func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 	l.until(Second)
 	sees(ada, frame.Hidden, frame.Hidden)
 	sees(ben, 2, frame.Hidden)
-	sees(cleo, 3, frame.Hidden)
+	sees(cleo, frame.Hidden, 3)
 	sees(late, frame.Hidden, frame.Hidden)
 	l.refuses(late, frame.Choose{QuestionNumber: late.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: frame.Hidden}, "this is not a valid answer to the question")
 	l.kill()

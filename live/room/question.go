@@ -500,7 +500,7 @@ func (q *question) seenBy(m *member) frame.Question {
 		}
 	}
 
-	if !m.isOwner { // the order would tell what the first or the last one has answered
+	if !m.isOwner && !q.Open { // the order would tell what the first or the last one has answered
 		slices.SortFunc(seen.Given, func(a, b frame.MemberAnswer) int { return cmp.Compare(a.Choice, b.Choice) })
 		seen.Missed = make([]uint32, len(q.Missed))
 	}
@@ -538,7 +538,7 @@ func (r *Room) broadcastQuestions(now RealTime) {
 		}
 		hasAnswered := func(q question) bool { return q.isAnsweredBy(c.member) }
 		if c.member.isOwner || slices.ContainsFunc(questions.list, hasAnswered) || r.countdownEnd(c.member) != questions.deadline {
-			r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
+			r.sendFrame(c, frame.Append(make([]byte, 0, len(shared)), 0, r.questionsFor(c.member)))
 		} else {
 			r.sendFrame(c, shared)
 		}

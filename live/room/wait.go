@@ -54,6 +54,8 @@ func (r *Room) questionDeadline() (until RealTime) {
 	}
 	for _, m := range r.members {
 		switch {
+		case until == questions.deadline: // nobody has longer, and this runs several times for each frame
+			return until
 		case r.isAwaited(m):
 			until = max(until, r.answerDeadline(m))
 		case r.isSilent(m):
