@@ -42,7 +42,37 @@ func TestStoredDataFolderOpens(t *testing.T) {
 }
 
 func TestStoredResultsOpen(t *testing.T) {
-	content, err := os.ReadFile(resultsFolder + "/data-seen.json")
+	v := enterStoredResults(t, resultsFolder)
+	var steps []string
+	for _, q := range v.Results.List {
+		steps = append(steps, fmt.Sprint(q.Index, q.Given, q.Missed))
+	}
+	expectStored(t, "the results", strings.Join(steps, "; "), "1 [{3 4} {2 1}] []; 2 [{2 2}] [3]; 3 [{3 4} {2 3}] []")
+	expectStored(t, "the names", fmt.Sprint(v.Results.Names), "[{3 Student (3)} {2 Student}]")
+}
+
+// Each folder has a room in the second of two runs of a lesson, in which one of two students missed a question. The other
+// then reported that their page lacks the lesson. Commit 49117facd is the first whose record has that, and the end of a
+// lesson. Never change these files.
+func TestStoredLessonsOpen(t *testing.T) {
+	for commit, isLater := range map[string]bool{"0eae4a2de": false, "49117facd": true} {
+		t.Run(commit, func(t *testing.T) {
+			v := enterStoredResults(t, "testdata/stored/"+commit)
+			q := v.Results.List[0]
+			expectStored(t, "the results", fmt.Sprint(v.Results.Run, q.Index, q.Given, q.Missed), "3 3 [{2 2}] [3]")
+			expectStored(t, "the names", fmt.Sprint(v.Results.Names), "[{2 Student 1} {3 Student 2}]")
+			expectStored(t, "the run begins again", v.Room.Restarted, false)
+			expectStored(t, "the lesson's step", v.Questions.LessonStep, 3)
+			expectStored(t, "the end of the lesson", v.Room.LessonEnded, isLater)
+			expectStored(t, "the page that lacks the lesson", v.Room.Members[1].LacksLesson, isLater)
+		})
+	}
+}
+
+// enterStoredResults enters the only room of a fixture as an owner, and waits for its results.
+func enterStoredResults(t *testing.T, folder string) bot.View {
+	t.Helper()
+	content, err := os.ReadFile(folder + "/data-seen.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,14 +80,7 @@ func TestStoredResultsOpen(t *testing.T) {
 	if err := json.Unmarshal(content, &seen); err != nil {
 		t.Fatal(err)
 	}
-
-	v := enterStoredRoom(t, serveStored(t, resultsFolder), seen.ID, seen.OwnerKey, func(v *bot.View) bool { return v.Results.Run != 0 })
-	var steps []string
-	for _, q := range v.Results.List {
-		steps = append(steps, fmt.Sprint(q.Index, q.Given, q.Missed))
-	}
-	expectStored(t, "the results", strings.Join(steps, "; "), "1 [{3 4} {2 1}] []; 2 [{2 2}] [3]; 3 [{3 4} {2 3}] []")
-	expectStored(t, "the names", fmt.Sprint(v.Results.Names), "[{3 Student (3)} {2 Student}]")
+	return enterStoredRoom(t, serveStored(t, folder), seen.ID, seen.OwnerKey, func(v *bot.View) bool { return v.Results.Run != 0 })
 }
 
 // serveStored starts the program on a copy of a fixture's data folder, and returns its URL.
