@@ -45,6 +45,9 @@ func TestExtendedClassPlays(t *testing.T) {
 	teacher.Wait(`window.opened`)
 	wall.visit(Eval[string](teacher, `window.opened.address`))
 	wall.WaitText("#card", "Next: A class")
+	// In the teacher's own browser, the wall would have found the owner key.
+	members := c.until("the wall joins", func(v *bot.View) bool { return len(v.Room.Members) == 3 }).Room.Members
+	c.do(frame.Conduct{Verb: frame.MakeOwner, Member: members[2].Number})
 	teacher.Click("#room")
 	ada, fay := join(t, c.server, room, "Ada", "join N1"), join(t, c.server, room, "Fay", "watch")
 	for _, p := range []*Page{ada, fay} {

@@ -326,7 +326,7 @@ func TestAPhoneOffersNoActionDuringALesson(t *testing.T) {
 			r.Change(func(room *frame.Room) { room.LessonEnded = hasEnded })
 			v := p.Screen()
 			buttons := pagetest.Enabled(slices.Concat(v.Popover.Buttons, v.Acts.NodeButtons))
-			offers := []bool{strings.Contains(buttons, "timeout"), v.Acts.CanCrash, v.Acts.CanRequest, !p.Traits().HidesRequests}
+			offers := []bool{strings.Contains(buttons, "timeout"), v.Acts.CanCrash, v.Acts.CanRequest, !v.Acts.HidesClusterFaults, !p.Traits().HidesRequests}
 			if slices.Contains(offers, !hasEnded) {
 				t.Errorf("mode %d, the lesson has ended: %t; the phone offers %v and %q", mode, hasEnded, offers, buttons)
 			}

@@ -92,6 +92,7 @@ func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
 			Page: p, CannotAct: true, Caption: why, RequestHint: why, ReadHint: why, DuelHint: why, CrashHint: why, SplitHint: why,
 			RequestLabel: c.Acts.RequestLabel, DuelLabel: c.Acts.DuelLabel, CrashLabel: c.Acts.CrashLabel,
 			RequestShortLabel: c.Acts.RequestShortLabel, DuelShortLabel: c.Acts.DuelShortLabel,
+			HidesClusterFaults: c.Acts.HidesClusterFaults,
 		}
 		c.Popover.disableAll(why)
 	case p.Traits().HidesClusterFaults:
