@@ -279,8 +279,9 @@ func TestRealTabs(t *testing.T) {
 		}
 		a.until(40 * Second) // all are back by then
 
-		// A restored room counts its steps from zero, and in manual delivery it would take none.
+		// A restored room counts its steps from zero, and would take none in manual delivery, or while a lesson waits for a page.
 		ada.tab.SendCommand(4, frame.ActLine{Text: "automatic"})
+		ada.tab.SendCommand(7, frame.Conduct{Verb: frame.ExpectStep})
 		a.until(10 * Second)
 
 		ada.tab.SendCommand(5, frame.Conduct{Verb: frame.Pause})
