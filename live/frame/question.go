@@ -31,8 +31,8 @@ type (
 	}
 	// Questions are the questions that the room asks now, or has asked last. Every member gets them
 	// after each change. While a question is open, members see no answers but their own (Hidden).
-	// Guests get 0 in place of the numbers of other members and of all who have missed a question. They never see
-	// the answer that another member gave for a node.
+	// Guests get 0 in place of the numbers of other members and of all who have missed a question. The answer that
+	// another member gave for a node is not among them.
 	Questions struct {
 		Mode       QuestionMode
 		MillisLeft uint32 // how long the World still waits for the answers (of this member, if excused), at most AnswerMillisMax; 0: it does not wait

@@ -51,7 +51,8 @@ func (mode *roomMode) leadLesson() {
 		progress.leading.lastExpectation = frame.Conduct{} // the stop may be that of another page, or the relay's own
 	}
 
-	if step > len(progress.steps) {
+	// In a run that an owner has changed, the remaining steps may never come.
+	if step > len(progress.steps) || mode.wasActedOn && now > progress.scriptEnd {
 		mode.sendOnce(&progress.leading.lastExpectation, frame.Conduct{Verb: frame.EndLesson, Value: uint64(room.Status.RunNumber)})
 		return
 	}

@@ -64,8 +64,7 @@ func (mode *roomMode) followedRun() uint32 {
 func (mode *roomMode) recordResults() {
 	room, archive := mode.room, &mode.class.archive
 	for _, closed := range room.Closed {
-		wasInterrupted := closed.Run < room.Status.RunNumber
-		news := live.RunNews{Number: closed.Run, Total: closed.Total(), Results: mode.takeResults(closed), IsEndKnown: wasInterrupted}
+		news := live.RunNews{Number: closed.Run, Total: closed.Total(), Results: mode.takeResults(closed)}
 		archive.Record(room.ID, news, mode.class.Platform.LocalTime)
 		if archive.Class(room.ID).IsUnsaved {
 			mode.ws.Player.Unsaved.Report(texts.Get("unsaved.results"))
@@ -96,7 +95,9 @@ func (mode *roomMode) takeResults(closed *live.ClosedQuestions) (results []live.
 		if !isFinal {
 			question.RightKey = mode.expectedKey(int(q.Index))
 		}
-		results = append(results, resultOf(closed, &q, &question))
+		result := resultOf(closed, &q, &question)
+		result.RetractsAnswer = !isFinal && mode.wasActedOn
+		results = append(results, result)
 		return isFinal
 	})
 	return results

@@ -112,7 +112,7 @@ func TestALateOwnerWordsEarlierStepsOfALesson(t *testing.T) {
 	p.Acted(out.Fetches[0])
 
 	all := p.Classroom.Class().Results
-	pagetest.Expect(t, "the first", fmt.Sprint(all[0]), "{1 1 The leader crashes · Which node will start an election? N4 [{2 Ben N4}]}")
+	pagetest.Expect(t, "the first", fmt.Sprint(all[0]), "{1 1 The leader crashes · Which node will start an election? N4 [{2 Ben N4}] false}")
 	pagetest.Expect(t, "the scores", fmt.Sprint(all.Students()), "[{2 Ben {1 2}}]")
 }
 

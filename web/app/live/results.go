@@ -23,6 +23,8 @@ type Result struct {
 	Question    string
 	RightAnswer string // "" while the run has not shown the right answer
 	Answers     []Answer
+
+	RetractsAnswer bool // the run has changed, so the RightAnswer of an earlier copy may be wrong; not stored
 }
 
 // Answer is what one member has answered. Its Text is "" if they let the countdown run out.
@@ -53,7 +55,7 @@ func (all Results) Find(run, number uint32) *Result {
 }
 
 // put adds a result, or replaces an earlier copy, and reports whether that changed anything. A copy with the right answer
-// is never replaced by one without, which comes from a tab that has not seen as much of the run.
+// is never replaced by one without, which comes from a tab that has not seen as much of the run, unless it retracts it.
 func (all *Results) put(result Result) bool {
 	old := all.Find(result.Run, result.Number)
 	if old == nil {
@@ -62,7 +64,7 @@ func (all *Results) put(result Result) bool {
 		return true
 	}
 
-	isBehind := old.RightAnswer != "" && result.RightAnswer == ""
+	isBehind := old.RightAnswer != "" && result.RightAnswer == "" && !result.RetractsAnswer
 	isSame := old.Question == result.Question && old.RightAnswer == result.RightAnswer && slices.Equal(old.Answers, result.Answers)
 	if isBehind || isSame {
 		return false

@@ -2,6 +2,7 @@ package pagetest
 
 import (
 	"encoding/csv"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -168,4 +169,28 @@ func TestAQuestionThatTheEndCutsShortCountsIfItsAnswerIsKnown(t *testing.T) {
 		Expect(t, "the right answer", table[1][3], want)
 		Expect(t, "the first student's question counts", table[2][2] == "1", !isRunChanged)
 	}
+}
+
+func TestAnExpectedAnswerIsRetractedWhenTheRunChanges(t *testing.T) {
+	c := holdClass(t, beginJourney(t, "raft"), 1, "leader-crash")
+	c.waitForQuestion()
+	c.Classroom.Room().SetPlaying(false)
+	c.answerQuestion()
+	Expect(t, "the right answer", c.Classroom.Class().Results[0].RightAnswer, "N4")
+
+	c.Acted(func() { c.Actions.CrashOrRestart(4) })
+	c.browser.Wait(second)
+	c.endRoom(c.Visitor)
+	p := c.earlierClasses(c.Visitor)
+	Expect(t, "the right answer once N4 is down", p.Classroom.Dialog.Classes[0].Results[0].RightAnswer, "")
+}
+
+func TestGuestsMayActOnceAChangedLessonIsOver(t *testing.T) {
+	c := holdClass(t, beginJourney(t, "raft"), 1, "leader-crash")
+	c.Classroom.SetRights(strconv.Itoa(int(frame.MayAct)))
+	c.waitForQuestion()
+	c.Acted(func() { c.Actions.CrashOrRestart(4) })
+	c.Acted(func() { c.Actions.CrashOrRestart(1) })
+	c.browser.Wait(240 * second)
+	Expect(t, "why a student cannot act", c.students[0].Classroom.Room().WhyCannotAct(), "")
 }
