@@ -389,6 +389,10 @@ func (s *school) passes(real RealTime) {
 // asks does what a teacher's page does in a lesson: it shows a text and asks a question when the run has come to it, and says when the
 // next one comes.
 func (s *school) asks(p *student) {
+	if p.asked.LessonWait == frame.WaitsForOwner { // the room has stopped where this page expects no step
+		p.due = 0
+		p.conduct(frame.ExpectStep, 0, 0)
+	}
 	if p.room.Lesson == "" || p.asked.Mode == frame.AsksNever || p.run != p.room.RunNumber || p.room.State == frame.Lobby {
 		p.posed, p.due = 0, 0
 		return
