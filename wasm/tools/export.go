@@ -22,7 +22,7 @@ import (
 // web/static/files.js calls these functions:
 //
 //	parleyMake(frames, order)    makes a file; see makeFile
-//	parleyDraft(frames, site, code, example, static, local, format, look, moment, fromPage)
+//	parleyDraft(frames, site, code, example, static, local, format, look, moment, isFromPage)
 //	                             opens the editor of figures; see figureedit.New. look is a list of [name, value]
 //	parleyEdit(what, value)      changes the figure in the editor; see Draft.HandleCommand
 //

@@ -61,6 +61,6 @@ func TestTwoTabsKeepEachOthersResults(t *testing.T) {
 		for _, class := range a.List("") {
 			got += fmt.Sprintln(class.RoomID, class.Date, class.Results)
 		}
-		expect(t, "the classes", got, "xyz 2027-03 [{1 1   []}]\nabc 2027-01 [{1 1  N1 []} {1 2   []} {2 1   []}]\n")
+		expect(t, "the classes", got, "xyz 2027-03 [{1 1   [] false}]\nabc 2027-01 [{1 1  N1 [] false} {1 2   [] false} {2 1   [] false}]\n")
 	}
 }

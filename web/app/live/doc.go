@@ -12,6 +12,7 @@
 //	question.go  the questions that the room asks
 //	results.go   the answers that the class has given
 //	closed.go    the closed questions that the relay sends
+//	class.go     the results of one room, and whether they are complete
 //	archive.go   the results that the browser keeps, by room
 //	sentences.go the state of the room in sentences
 package live
