@@ -6,19 +6,45 @@ import (
 	"parley/web/internal/callback"
 )
 
-// listenDoubleClicks makes a double click on a button below a problem count once. The first click replaces "Check" with
-// "Next problem", so the second would skip the feedback.
+// onceSelector finds the buttons whose successor may look the same, but belongs to the next person, question or step.
+const onceSelector = "#rooming button:not([data-act=step]), .roombar .main, .answers button, [data-practice] .ways button"
+
+// listenDoubleClicks keeps a double click in a room, in its dialog or in practice from pressing a control that has taken
+// the place of the first one. A control that stays, such as "Step", can be pressed in quick succession.
 func (b *browser) listenDoubleClicks() {
-	beganOnButton := false
+	var isGuarded bool
+	var repeatable string // describes the control that the rest of the double click may press
 	onClick := callback.Func(func(args []js.Value) {
 		event := args[0]
 		count, target := event.Get("detail"), event.Get("target")
+		control := describeControl(target)
+
 		if !count.Truthy() || count.Int() == 1 { // a key or a script has no count
-			beganOnButton = b.page.Course.Practice() != nil && target.Call("closest", "#card .ways button").Truthy()
-		} else if beganOnButton {
+			class := b.page.Classroom
+			isGuarded = class.Room() != nil || class.Dialog.Open || b.page.Course.Practice() != nil
+			repeatable = control
+			if target.Call("closest", onceSelector).Truthy() {
+				repeatable = ""
+			}
+		} else if isGuarded && control != "" && control != repeatable {
 			event.Call("preventDefault")
 			event.Call("stopPropagation")
 		}
 	})
 	b.html.Call("addEventListener", "click", onClick, true /* capture */)
+}
+
+// describeControl returns what the visitor reads on the control around an element, or in its row. It is "" if there is
+// no control. The element itself doesn't identify a control, because the renderer reuses elements.
+func describeControl(element js.Value) string {
+	control := element.Call("closest", "button, a, label")
+	if !control.Truthy() {
+		return ""
+	}
+
+	description := control.Get("id").String() + control.Get("title").String() + "\n" + control.Get("textContent").String()
+	if row := control.Call("closest", "li"); row.Truthy() {
+		description += row.Get("textContent").String()
+	}
+	return description
 }

@@ -125,23 +125,6 @@ func TestAPhoneCountsAsTheResultsDo(t *testing.T) {
 	pagetest.Contains(t, "the phone", fmt.Sprint(p.Screen().Card.ResultText), "1 of 3 was right")
 }
 
-func TestADoubleClickActsOnOnePerson(t *testing.T) {
-	for button, want := range map[string]int{"admit": 1, "refuse": 1, "remove": 0} { // Remove asks for a confirmation
-		r := pagetest.NewRelay()
-		p, _ := pagetest.InRoom(t, r)
-		r.Owns()
-		r.Change(func(room *frame.Room) {
-			room.Locked, room.Knocks = true, []frame.Knock{{Number: 7, Name: "Dora"}, {Number: 8, Name: "Emil"}}
-		})
-		p.Acted(p.Classroom.Dialog.Toggle)
-		r.Asked = nil
-		p.DoubleClick(button)
-		pagetest.Expect(t, "the requests after "+button, len(r.Asked), want)
-		p.Press(button)
-		pagetest.Expect(t, "and after another click", len(r.Asked), want+1)
-	}
-}
-
 // Owners, projectors and members who have left are not counted.
 func TestStartSaysHowManyAreThere(t *testing.T) {
 	r := pagetest.NewRelay()

@@ -56,7 +56,7 @@ type event struct {
 
 // The properties of an event and of its target that handlers can read with Prop.
 var (
-	eventProperties  = [...]string{"type", "key", "code", "button", "clientX", "clientY", "offsetX", "offsetY", "detail"}
+	eventProperties  = [...]string{"type", "key", "code", "button", "clientX", "clientY", "offsetX", "offsetY"}
 	targetProperties = [...]string{"id", "name", "value", "checked", "clientWidth"}
 )
 

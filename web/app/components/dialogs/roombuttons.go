@@ -3,8 +3,6 @@ package dialogs
 import (
 	"strconv"
 
-	"github.com/vugu/vugu"
-
 	"parley/consensus"
 	"parley/live/frame"
 	"parley/web/app/components/widget"
@@ -70,15 +68,4 @@ func confirmingButton(p *page.Page, name, id string, do func(), args ...string) 
 	}, args...)
 	button.Name = name
 	return button
-}
-
-// isRepeatedClick reports whether an event is the second click of a double click, or a later one.
-func isRepeatedClick(event vugu.DOMEvent) bool { return event.PropFloat64("detail") > 1 }
-
-// pressOnce handles a click on a button of the dialog. The second half of a double click does nothing, because by then
-// the next row or a confirmation has taken the button's place. Only "Step" is meant to be pressed in quick succession.
-func pressOnce(event vugu.DOMEvent, button widget.Button) {
-	if !isRepeatedClick(event) || button.Name == "step" {
-		button.Do()
-	}
 }

@@ -114,7 +114,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									vgn.SetInnerHTML(a.Label)
 									vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 										EventType: "click",
-										Func:      func(event vugu.DOMEvent) { pressOnce(event, a) },
+										Func:      func(event vugu.DOMEvent) { a.Do() },
 										// TODO: implement capture, etc. mostly need to decide syntax
 									})
 								}
@@ -403,11 +403,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(T("room.new-code"))
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func: func(event vugu.DOMEvent) {
-								if !isRepeatedClick(event) {
-									c.Classroom.Room().ChangeCode()
-								}
-							},
+							Func:      func(event vugu.DOMEvent) { c.Classroom.Room().ChangeCode() },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -830,7 +826,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 										vgn.SetInnerHTML(a.Label)
 										vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 											EventType: "click",
-											Func:      func(event vugu.DOMEvent) { pressOnce(event, a) },
+											Func:      func(event vugu.DOMEvent) { a.Do() },
 											// TODO: implement capture, etc. mostly need to decide syntax
 										})
 									}
@@ -939,7 +935,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 										vgn.SetInnerHTML(a.Label)
 										vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 											EventType: "click",
-											Func:      func(event vugu.DOMEvent) { pressOnce(event, a) },
+											Func:      func(event vugu.DOMEvent) { a.Do() },
 											// TODO: implement capture, etc. mostly need to decide syntax
 										})
 									}
@@ -1002,7 +998,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(a.Label)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func:      func(event vugu.DOMEvent) { pressOnce(event, a) },
+							Func:      func(event vugu.DOMEvent) { a.Do() },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}
@@ -1059,7 +1055,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(a.Label)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func:      func(event vugu.DOMEvent) { pressOnce(event, a) },
+							Func:      func(event vugu.DOMEvent) { a.Do() },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}
@@ -1207,7 +1203,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 										vgn.SetInnerHTML(a.Label)
 										vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 											EventType: "click",
-											Func:      func(event vugu.DOMEvent) { pressOnce(event, a) },
+											Func:      func(event vugu.DOMEvent) { a.Do() },
 											// TODO: implement capture, etc. mostly need to decide syntax
 										})
 									}

@@ -220,8 +220,8 @@ func TestResultsOutlastTheirRoomAndLaterClasses(t *testing.T) {
 	j.Press("room")
 	j.Press("class-csv") // of the last row
 	Expect(t, "the file of the first class", j.Platform.(*tabPlatform).Saved, files[0])
-	j.DoubleClick("delete-class")
-	Expect(t, "the classes after a double click", len(j.Screen().Room.Classes), 4)
+	j.Press("delete-class")
+	Expect(t, "the classes before the confirmation", len(j.Screen().Room.Classes), 4)
 	j.Press("delete-class")
 
 	j.Visitor = j.browser.Reload(j.Visitor)

@@ -52,22 +52,9 @@ func (p *Visitor) HasButton(name string) bool { return p.buttons()[name] != nil 
 // Press clicks the button with this id or data-act, and handles all frames that follow.
 func (p *Visitor) Press(name string) {
 	p.T.Helper()
-	p.click(name, 1)
-}
-
-// DoubleClick is like Press, but clicks again on the button that has the name afterwards.
-func (p *Visitor) DoubleClick(name string) {
-	p.T.Helper()
-	p.click(name, 1)
-	p.click(name, 2)
-}
-
-// click sends a click that is the count-th in quick succession.
-func (p *Visitor) click(name string, count float64) {
-	p.T.Helper()
 	onClick := p.buttons()[name]
 	if onClick == nil {
 		p.T.Fatalf("the button %q is missing or disabled; the headline is %q", name, p.Screen().Top.Headline)
 	}
-	p.Acted(func() { onClick(vugu.NewDOMEvent(nil, map[string]any{"detail": count})) })
+	p.Acted(func() { onClick(vugu.NewDOMEvent(nil, nil)) })
 }
