@@ -2,7 +2,9 @@ package cluster
 
 import (
 	"math"
+	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -26,6 +28,23 @@ func (d *Drawing) SeatStatus(id consensus.NodeID) (seat SeatStatus) {
 		seat = d.seats[i]
 	}
 	return seat
+}
+
+// ShortName returns what is shown of the person who runs a node where space is short: the first name, and the last word
+// if that tells namesakes apart, as in "Sam Lee" or "Sam (5)".
+func (d *Drawing) ShortName(id consensus.NodeID) string {
+	seat := d.SeatStatus(id)
+	first, words := seat.firstName(), strings.Fields(seat.PersonName)
+	isNamesake := func(other SeatStatus) bool { return other.PersonName != seat.PersonName && other.firstName() == first }
+	if len(words) < 2 || !strings.HasSuffix(seat.PersonName, ")") && !slices.ContainsFunc(d.seats, isNamesake) {
+		return first
+	}
+
+	const firstLettersMax = 4 // a label that is too long loses its end
+	if letters := []rune(first); len(letters) > firstLettersMax {
+		first = string(letters[:firstLettersMax-1]) + "."
+	}
+	return first + " " + words[len(words)-1]
 }
 
 // boolAttribute returns the value of a boolean data attribute: "yes" or "".

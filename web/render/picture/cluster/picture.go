@@ -220,8 +220,7 @@ type SeatStatus struct {
 	GoneLabel  string // shown after the node's tab was closed; otherwise ""
 }
 
-// FirstName returns the part of PersonName that is shown where space is short.
-func (s *SeatStatus) FirstName() string {
+func (s *SeatStatus) firstName() string {
 	name, _, _ := strings.Cut(strings.ReplaceAll(s.PersonName, "-", " "), " ")
 	return name
 }

@@ -311,6 +311,24 @@ func TestNamesOfPeopleStayOnTheSurface(t *testing.T) {
 	}
 }
 
+func TestNamesakesHaveDifferentLabels(t *testing.T) {
+	var seats []cluster.SeatStatus
+	for _, name := range []string{"Sam", "Sam (5)", "Alexandria Whitfield", "Ada Lovelace-Byron", "Alexandria Wu-Montgomery"} {
+		seats = append(seats, cluster.SeatStatus{PersonName: name, IsLocal: true})
+	}
+	for _, picture := range []*cluster.Picture{{Seats: seats}, {Seats: seats, ForProjector: true}} {
+		labels := ""
+		for _, shape := range scenetest.Shapes(t, picture, 422, 360, scenetest.SceneOf(t, "faults")) {
+			labels += "|" + shape.Text
+		}
+		for _, want := range []string{"|Sam (5)", "|Ale. Wh", "|Ale. Wu", "|Ada"} {
+			if !strings.Contains(labels, want) {
+				t.Errorf("no label begins with %q: %s", want[1:], strings.Trim(labels, "|"))
+			}
+		}
+	}
+}
+
 // At half the width of a small window the ring still shows the name and the role of every node,
 // on discs that are almost as large as a fingertip.
 func TestRingAtHalfWidth(t *testing.T) {

@@ -30,7 +30,7 @@ func (l *Base) DrawSeat(id consensus.NodeID, b display.Box) {
 	}
 
 	if status != "" || display.TextWidth(name, size, display.Sans) > b.W {
-		name = seat.FirstName()
+		name = l.ShortName(id)
 	}
 	line := cmp.Or(status, name)
 	if name != "" && status != "" {
