@@ -102,6 +102,9 @@ func (c *class) sit(p *seat, name string) {
 	c.t.Helper()
 	p.Go("/r/" + c.room)
 	p.Wait(ready)
+	if len(c.tabs) > 0 { // they share a browser
+		p.Click(`#rooming [data-act="somebody-else"]`)
+	}
 	p.WaitFor(`#rooming[data-kind="join"]`)
 	p.Type("#room-name", name)
 	p.Click(`#rooming [data-act="join"]`)
@@ -325,8 +328,8 @@ func TestExtendedRoomInOneTab(t *testing.T) {
 	other.Go("/example.html")
 	Eval[chromedp.Void](other, `sessionStorage.setItem("parley.run.room.`+c.room+`", `+quote(token)+`)`)
 	other.Go("/r/" + c.room)
-	other.WaitText("#room-says", "this room in another tab")
-	other.Click(`#rooming [data-act="anew"]`)
+	other.WaitText("#room-says", "this room open in another tab")
+	other.Click(`#rooming [data-act="somebody-else"]`)
 	other.Type("#room-name", "Ben")
 	other.Click(`#rooming [data-act="watch"]`)
 	other.WaitFor(leads)

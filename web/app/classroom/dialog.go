@@ -254,6 +254,9 @@ func (d *Dialog) Submit() {
 func (d *Dialog) JoinRoom(wantsNode bool) {
 	if r := d.class.Room(); r.Membership() != live.Joining && d.checkName() {
 		r.WantsNode, r.VisitorName = wantsNode, d.Name.Text
+		if r.OwnerKey == "" && !r.IsNewMember {
+			r.BorrowToken() // another tab may have joined while this one showed the invitation
+		}
 		r.Join(d.class.Server())
 	}
 }
@@ -264,10 +267,20 @@ func (c *Classroom) JoinAsNewMember() {
 	live.StoreToken(c.ws.Storage, r.ID, "")
 	c.holdUnsavedKey(r)
 	c.switchToRoom(c.newRoom(r.ID))
+	c.Room().IsNewMember = true
+}
+
+// JoinAsSomebodyElse is like JoinAsNewMember, for a visitor who is in the room in another tab. It asks for another name.
+func (c *Classroom) JoinAsSomebodyElse() {
+	c.JoinAsNewMember()
+	c.Dialog.Name = forms.Field{}
 }
 
 // CreateAnotherRoom leaves the room, and opens the dialog that creates a new one.
 func (d *Dialog) CreateAnotherRoom() {
+	if r := d.class.Room(); r.Status.Lesson != "" {
+		r.Side().Script = "" // the lesson chose that cluster, so the playground returns to the visitor's own
+	}
 	d.class.leaveRoomAndOpen("")
 	d.show()
 }

@@ -115,6 +115,13 @@ func (c *Classroom) ShowWall() {
 	c.openInNewTab(c.roomAddress(c.Room().ID) + wallSuffix)
 }
 
+// LeaveWall turns the wall into an ordinary tab of the room. Its address changes too, so that a reload keeps it that way.
+func (c *Classroom) LeaveWall() {
+	r := c.Room()
+	r.Purpose, c.opensAsWall, c.SeesCluster = live.ForVisitor, false, false
+	c.Platform.ShowAddress(c.roomAddress(r.ID), true /* replace */)
+}
+
 // SetQuestionMode sets how the room asks questions. value is a frame.QuestionMode as a decimal number.
 func (c *Classroom) SetQuestionMode(value string) {
 	if n, err := strconv.Atoi(value); err == nil {

@@ -313,10 +313,11 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 		}
 	}
 	p, _, r := after(frame.CloseDuplicateTab)
-	press(t, p, "anew")
-	if v := p.Screen().Room; v.Kind != "join" || v.Page.Classroom.Dialog.Name.Text != "Cleo" {
+	press(t, p, "somebody-else")
+	if v := p.Screen().Room; v.Kind != "join" || v.Page.Classroom.Dialog.Name.Text != "" {
 		t.Errorf("who is there twice sees %+v", v)
 	}
+	p.Classroom.Dialog.Name.Edit("Dora")
 	p.Acted(p.Classroom.Dialog.Submit)
 	if n := len(r.Joined); n != 2 || r.Joined[1].Token != "" {
 		t.Errorf("joined as somebody new: %+v", r.Joined)

@@ -106,6 +106,9 @@ func (c *Card) fillClass(p *page.Page, r *live.Room) {
 	if r.Questions.LessonWait == frame.WaitsForOwner {
 		c.Title = r.StatusText()
 	}
+	if isPaused := r.Status.State == frame.Paused && r.IsConnected(); isPaused && c.Title == "" && role.AnswersQuestions() && !r.IsPersonal() {
+		c.Paragraphs = slices.Insert(c.Paragraphs, 0, parseSpans("**"+texts.Get("room.paused")+"**")) // a phone has no bar
+	}
 	if !role.AnswersQuestions() {
 		c.addClassOverview(p, r)
 	} else if r.IsConnected() && !p.Classroom.IsLessonRunning() && !owesAnswer(r, q) {
@@ -208,8 +211,10 @@ func (c *Card) addDistribution(q *frame.Question) {
 	if rightCount < 0 {
 		return
 	}
-	// Hide the wrong answers that nobody has chosen.
-	c.Answers = slices.DeleteFunc(c.Answers, func(a Answer) bool { return a.Count == 0 && a.State == "" })
+	// Hide the wrong answers that nobody has chosen, unless the class discusses a lesson's question on the projector.
+	if q.Kind != frame.QuestionFromLesson || !c.Traits().IsOnProjector {
+		c.Answers = slices.DeleteFunc(c.Answers, func(a Answer) bool { return a.Count == 0 && a.State == "" })
+	}
 	if askedCount > 0 {
 		c.ResultText = parseSpans(texts.Count("play.right", rightCount, "all", strconv.Itoa(askedCount)))
 	}

@@ -38,8 +38,7 @@ func (p *Page) PressCardBack() {
 		do()
 	case r == nil:
 	case r.Purpose == live.ForProjector:
-		r.Purpose = live.ForVisitor
-		p.Classroom.SeesCluster = false
+		p.Classroom.LeaveWall()
 	case r.Role() == live.RoleTeacher:
 		p.Classroom.ShowResults()
 	case p.viewpoint != consensus.None:

@@ -180,6 +180,10 @@ func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
 	case frame.CloseVersion:
 		c.Buttons = append(c.Buttons, roomButton("reload", "main", p.Reload), leave)
 	case frame.CloseDuplicateTab:
+		if r.OwnerKey == "" {
+			c.Title, c.Description = texts.Get("room.title.twice"), texts.Get("room.says-twice")
+			joinAsNewMember = roomButton("somebody-else", "", p.Classroom.JoinAsSomebodyElse)
+		}
 		c.Buttons = append(c.Buttons, joinAsNewMember, rejoin, leave)
 	case frame.CloseUnknownToken, frame.CloseRemoved:
 		c.Buttons = append(c.Buttons, joinAsNewMember, leave)
