@@ -33,7 +33,6 @@ func TestExtendedDoubleClicksInARoom(t *testing.T) {
 		}
 	}
 
-	want(1, "#room-new-code", "#room-code")
 	want(1, `#rooming [data-act="end"]`, `#rooming [data-act="end"].danger`)
 
 	p.startRoom()

@@ -42,16 +42,17 @@ func (p *Page) finishLessonByKeys(logsByStep map[int]string) {
 	for step := 1; step <= steps; step++ {
 		p.Wait(fmt.Sprintf(`location.pathname.endsWith("/%d")`, step))
 		p.still(fmt.Sprintf("Step %d ", step))
-		p.wantFocus("#card-on")
 		if words, ok := logsByStep[step]; ok {
 			p.wantReadable(".logbox", words)
 		}
 		if question := p.Text(".asked h3"); question != "" {
 			p.wantReadable("#spoken", question)
+			p.Press(kb.Tab)
+			p.wantFocus(".answers button:first-child")
 			p.pressButton(".answers button:last-child")
 			p.WaitFor(`.answers [data-state="right"]`)
-			p.wantFocus("#card-on")
 		}
+		p.wantFocus("#card-on")
 		p.Press(kb.Enter)
 	}
 	p.still("What you learned")

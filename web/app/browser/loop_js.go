@@ -61,6 +61,7 @@ type browser struct {
 	renderedFolds        string // the parts of the page that are collapsed
 	renderedTab          string
 	renderedCardKey      string
+	renderedQuestion     string            // the key of the card, while it awaits an answer
 	renderedHighlights   string            // the highlighted lines of the pseudocode
 	renderedTopRules     consensus.RuleSet // the rules that are at the top of the list
 	renderedLinkedOption string            // the option that the link of the run names
@@ -329,7 +330,9 @@ func (b *browser) afterRender() {
 	}
 	b.scrollRules()
 	b.updateTabLabel()
+	b.fitCard()
 	b.updateCard()
+	b.focusQuestion()
 	b.scrollToHighlights()
 	b.scrollFeed()
 }

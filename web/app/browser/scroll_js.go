@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"strconv"
 	"strings"
 	"syscall/js"
 )
@@ -57,6 +58,35 @@ func (b *browser) updateCard() {
 	if b.screen.Card.Open {
 		b.setCardLink()
 		b.scrollCard()
+	}
+}
+
+// focusQuestion moves the keyboard from a lesson's main button to a question that has just come, so that Tab leads to its
+// answers. On the first answer, one more Enter would choose it unread.
+func (b *browser) focusQuestion() {
+	card, before := &b.screen.Card, b.renderedQuestion
+	b.renderedQuestion = ""
+	if card.AwaitsAnswer && len(card.Answers) > 0 {
+		b.renderedQuestion = card.ContentKey
+	}
+	isNew := b.renderedQuestion != "" && b.renderedQuestion != before
+	if isNew && b.document.Call("querySelector", "#card-on:focus-visible").Truthy() {
+		b.document.Call("getElementById", "card-question").Call("focus", map[string]any{"preventScroll": true})
+	}
+}
+
+// fitCard shrinks the type of the projector's card until its text fits, because nobody scrolls a projector.
+func (b *browser) fitCard() {
+	if !b.screen.Card.Open || !b.page.Traits().IsOnProjector {
+		return
+	}
+	const percentMin, percentStep = 70, 5
+	text := b.document.Call("getElementById", "card-text")
+	for percent := 100; percent >= percentMin; percent -= percentStep {
+		text.Get("style").Call("setProperty", "--fit", strconv.Itoa(percent)+"%")
+		if text.Get("scrollHeight").Int() <= text.Get("clientHeight").Int() {
+			return
+		}
 	}
 }
 
