@@ -102,9 +102,6 @@ func (c *class) sit(p *seat, name string) {
 	c.t.Helper()
 	p.Go("/r/" + c.room)
 	p.Wait(ready)
-	if len(c.tabs) > 0 { // they share a browser
-		p.Click(`#rooming [data-act="somebody-else"]`)
-	}
 	p.WaitFor(`#rooming[data-kind="join"]`)
 	p.Type("#room-name", name)
 	p.Click(`#rooming [data-act="join"]`)
