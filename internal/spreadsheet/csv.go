@@ -30,6 +30,10 @@ const formulaPrefixes = "=+-@＝＋－＠"
 // a semicolon, where spreadsheets in many countries begin a new cell. Control characters become spaces, because a tab or a
 // carriage return can begin one too. The result is not quoted.
 func EscapeFormulas(cell string) string {
+	if cell == "-" { // it is no formula, and course platforms mark an empty field with it
+		return cell
+	}
+
 	line := strings.Join(strings.FieldsFunc(cell, unicode.IsControl), " ")
 	parts := strings.Split(line, ";")
 	for i, part := range parts {

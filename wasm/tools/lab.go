@@ -100,9 +100,10 @@ func drawAnswer(p problem.Problem, answer, right problem.Answer) string {
 	return board.New(board.Question{Problem: &p, Selected: answer, Solution: &problem.Solution{Right: right}}).HTML()
 }
 
-// gradeHomework answers {site, text, set}.
+// gradeHomework answers {site, text, format, headings, set}.
 func gradeHomework(request js.Value) (object, error) {
-	book, err := gradebook.Grade(texts.Page(), request.Get("site").String(), request.Get("text").String(), request.Get("set").Int())
+	chosen := gradebook.Reading{Format: request.Get("format").String(), Headings: request.Get("headings").String()}
+	book, err := gradebook.Grade(texts.Page(), request.Get("site").String(), request.Get("text").String(), chosen, request.Get("set").Int())
 	if err != nil {
 		return nil, err
 	}
@@ -137,5 +138,5 @@ func gradeHomework(request js.Value) (object, error) {
 	return object{"title": book.Title, "summary": book.Summary(), "sets": list(book.Sets), "csv": book.CSV(), "results": results, "tables": object{
 		"attention": table(book.Attention()), "mistakes": table(book.Mistakes()),
 		"students": table(book.Students()),
-	}}, nil
+	}, "format": book.Reading().Format, "headings": book.Reading().Headings}, nil
 }

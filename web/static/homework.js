@@ -4,9 +4,11 @@ import {copy} from "./shared/copy.js";
 import {saveFile} from "./shared/save.js";
 import {inSite} from "./shared/site.js";
 import {store, stored} from "./shared/storage.js";
+import {readTextFile} from "./shared/textfile.js";
 import {ask, Refusal} from "./shared/workers.js";
 
 const ownKey = "parley.homework.own"; // written by the log editor (web/app/tools/homework.go)
+const textMax = 8 << 20; // as in package gradebook
 
 const byID = (id) => document.getElementById(id);
 const make = (name, properties) => Object.assign(document.createElement(name), properties);
@@ -105,18 +107,76 @@ async function assign() {
     }
 }
 
-async function grade(text, set) {
-    const report = await submit(byID("grade"), byID("report"), {do: "grade", text, set});
-    if (!report) {
+/**
+ * @typedef {object} Choices what the teacher has chosen; "" leaves it to the rules
+ * @property {string} format see gradebook.Reading
+ * @property {string} headings
+ * @property {number} set
+ */
+
+/** @type {Choices} */
+const noChoices = {format: "", headings: "", set: 0};
+
+/**
+ * showReading shows how a text was read, and grades it again when the teacher changes that.
+ * @param {{format: string, headings: string}} reading
+ * @param {string} text
+ * @param {Choices} choices
+ */
+function showReading({format, headings}, text, choices) {
+    byID("reading").querySelector(`[value=${format}]`).checked = true;
+    byID("headings").checked = headings === "yes";
+    byID("headings").parentElement.hidden = format === "text";
+
+    byID("reading").onchange = async ({target}) => {
+        const choice = target.type === "radio" ? {format: target.value} : {headings: target.checked ? "yes" : "no"};
+        if (!(await grade(text, {...choices, ...choice, set: 0}))) {
+            // The last report stays, so that the teacher can choose again.
+            byID("report").hidden = false;
+            showReading({format, headings}, text, choices);
+            byID("grade").querySelector("[role=alert]").scrollIntoView({block: "center"});
+        } else {
+            target.focus();
+        }
+    };
+}
+
+/**
+ * gradeFile puts the text of a file into the form, and grades it.
+ * @param {File} file
+ */
+async function gradeFile(file) {
+    const form = byID("grade");
+    const {text, problem} = await readTextFile(file, textMax);
+    if (problem) {
+        const alert = form.querySelector("[role=alert]");
+        alert.textContent = form.getAttribute(`data-${problem.replace(" ", "-")}`);
+        alert.scrollIntoView({block: "center"});
         return;
     }
+    form.elements.links.value = text;
+    grade(text, noChoices);
+}
+
+/**
+ * grade shows the report for a text, and reports whether there is one.
+ * @param {string} text
+ * @param {Choices} choices
+ * @returns {Promise<boolean>}
+ */
+async function grade(text, choices) {
+    const report = await submit(byID("grade"), byID("report"), {do: "grade", text, ...choices});
+    if (!report) {
+        return false;
+    }
+    showReading(report, text, choices);
     byID("report-title").textContent = report.title;
     byID("summary").textContent = report.summary;
     byID("save").onclick = () => saveFile(`${report.title}.csv`, "text/csv", report.csv);
     const sets = byID("sets");
-    sets.replaceChildren(...report.sets.map((label, i) => new Option(label, i, false, i === set)));
+    sets.replaceChildren(...report.sets.map((label, i) => new Option(label, i, false, i === choices.set)));
     sets.hidden = sets.length < 2;
-    sets.onchange = () => grade(text, sets.selectedIndex);
+    sets.onchange = () => grade(text, {...choices, set: sets.selectedIndex});
     for (const [id, [header, ...rows]] of Object.entries(report.tables)) {
         const table = make("table");
         table
@@ -141,14 +201,28 @@ async function grade(text, set) {
     byID("problems").hidden = !report.results.length;
     byID("report-title").focus();
     byID("report-title").scrollIntoView();
+    return true;
 }
 
 addEventListener("pageshow", showOwnProblems); // also after Back from the editor
 addEventListener("storage", ({key}) => key === ownKey && showOwnProblems());
+addEventListener("dragover", (event) => event.dataTransfer.types.includes("Files") && event.preventDefault());
+addEventListener("drop", (event) => {
+    const [file] = event.dataTransfer.files;
+    if (file) {
+        event.preventDefault();
+        gradeFile(file);
+    }
+});
 addEventListener("DOMContentLoaded", () => {
     document.querySelector("main").onsubmit = (event) => {
         event.preventDefault();
-        event.target.id === "assign" ? assign() : grade(event.target.elements.links.value, 0);
+        event.target.id === "assign" ? assign() : grade(event.target.elements.links.value, noChoices);
+    };
+    byID("open").onclick = () => byID("file").click();
+    byID("file").onchange = ({target}) => {
+        gradeFile(target.files[0]);
+        target.value = ""; // the teacher may choose the same file again, after saving it anew
     };
     byID("assign").oninput = () => (byID("assigned").hidden = true); // the link no longer matches the form
     for (const button of document.querySelectorAll("[data-copy]")) {

@@ -21,7 +21,8 @@ func (b *builder) addHomework() error {
 		Path: "homework", Title: title, Description: about,
 		Data: map[string]any{
 			"Kinds": gradebook.KindNames(b.lang), "ProblemsMax": homework.ProblemsMax, "TextMax": homework.TextMax,
-			"Tables": []string{"attention", "mistakes", "students"}, "Editor": playground("do=own-problem"),
+			"Formats": gradebook.Formats,
+			"Tables":  []string{"attention", "mistakes", "students"}, "Editor": playground("do=own-problem"),
 		},
 	})
 }

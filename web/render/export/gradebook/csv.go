@@ -25,7 +25,7 @@ func (b *Book) CSV() string {
 			marks, score := b.marks(e, "1", "0")
 			grades = slices.Concat([]string{strconv.Itoa(score), strconv.Itoa(len(marks))}, marks, []string{strings.Join(b.mistakesOf(e), " · ")})
 		}
-		rows = append(rows, slices.Concat(pasted, []string{e.Name}, grades, []string{strconv.Itoa(e.record.line), b.join(e.notes)}))
+		rows = append(rows, slices.Concat(pasted, []string{e.Name}, grades, []string{strconv.Itoa(e.record.number), b.join(e.notes)}))
 	}
 	return spreadsheet.CSV(rows)
 }
@@ -48,7 +48,7 @@ func (b *Book) csvHeader() []string {
 	for i := range b.problems {
 		names = append(names, b.heading(i))
 	}
-	names = append(names, b.lang.Get("homework.mistakes"), b.lang.Get("homework.line"), b.lang.Get("homework.note"))
+	names = append(names, b.lang.Get("homework.mistakes"), b.lang.Get(b.placeKey()), b.lang.Get("homework.note"))
 
 	for i, name := range names {
 		for n := 2; slices.Contains(names[:i], names[i]); n++ {

@@ -47,6 +47,7 @@ func (b *Book) listEntries() {
 				seen[key] = append(seen[key], e)
 			}
 			b.entries = append(b.entries, e)
+			b.linkCount++
 		}
 	}
 }
@@ -54,7 +55,7 @@ func (b *Book) listEntries() {
 // admit decides which entries are graded, and writes the notes.
 func (b *Book) admit(setID string) {
 	refer := func(key string, to *entry) []string {
-		return []string{b.lang.Get(key, "line", strconv.Itoa(to.record.line))}
+		return []string{b.lang.Get(key, "place", b.lang.Get(b.placeKey()+".number", "number", strconv.Itoa(to.record.number)))}
 	}
 	firstByName := map[string]*entry{}
 	for _, e := range b.entries {

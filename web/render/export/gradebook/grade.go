@@ -29,27 +29,28 @@ type Book struct {
 	problems  []problem.Problem
 	solutions []problem.Solution
 	sheet     sheet
+	linkCount int      // one that a row has twice counts once
 	entries   []*entry // in the order of the text
 	counted   []*entry // those that are graded, without duplicates
 }
 
 // Grade finds the links in a text, and grades those that answer Book.Sets[setIndex]. Every other link gets a note. The
-// text may be a table with tabs, commas or semicolons, in which a row without a link gets a note too. site is as for
+// text may be a table, in which a row without a link gets a note too. site is as for
 // [Figure]. It fails if the text has no links or is too long, or if the solver refuses a problem.
-func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error) {
+func Grade(lang *texts.Language, site, text string, chosen Reading, setIndex int) (*Book, error) {
 	tooMuch := phrase.Errorf("That is too much to grade at once. Paste at most {1} links and {2} MB of text.", linksMax, megabytesMax)
 	if len(text) > megabytesMax<<20 {
 		return nil, tooMuch
 	}
 
-	b := &Book{Title: lang.Get("homework.untitled"), lang: lang, site: site, sheet: readSheet(text)}
+	b := &Book{Title: lang.Get("homework.untitled"), lang: lang, site: site, sheet: readSheet(text, chosen)}
 	switch _, links := b.sheet.countLinks(); {
+	case b.sheet.rowCount > rowsMax+1 || len(b.sheet.records) > rowsMax || b.sheet.width > columnsMax:
+		return nil, phrase.Errorf("That table is too large. Paste at most {1} rows and {2} columns.", rowsMax, columnsMax)
 	case links == 0:
 		return nil, phrase.Errorf("No result links found. Students get theirs after the last problem.")
 	case links > linksMax:
 		return nil, tooMuch
-	case len(b.sheet.records) > rowsMax || b.sheet.width > columnsMax:
-		return nil, phrase.Errorf("That table is too large. Paste at most {1} rows and {2} columns.", rowsMax, columnsMax)
 	}
 	b.listEntries()
 
@@ -84,6 +85,22 @@ func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error)
 	b.admit(setID)
 	b.mergeRecords()
 	return b, nil
+}
+
+// Reading returns how the text was read. Plain text has no headings.
+func (b *Book) Reading() Reading {
+	if b.sheet.header == nil {
+		return Reading{Format: b.sheet.format, Headings: "no"}
+	}
+	return Reading{Format: b.sheet.format, Headings: "yes"}
+}
+
+// placeKey returns the key of the word for a record: row or line.
+func (b *Book) placeKey() string {
+	if b.sheet.format == plainText {
+		return "homework.line"
+	}
+	return "homework.row"
 }
 
 // marks returns right or wrong for each of a student's answers, and how many are right.

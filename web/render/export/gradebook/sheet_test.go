@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus/lab/practice/homework"
 	"parley/consensus/lab/practice/problem"
 	"parley/web/texts"
 )
@@ -55,7 +56,7 @@ func TestFormRowsKeepTheirOrderAndCells(t *testing.T) {
 					t.Errorf("separator %q: row %d is %q", separator, i, row)
 				}
 			}
-			if got := grade(t, file.String()).Summary(); !strings.Contains(got, "Graded: 30. Average score: 0.5") {
+			if got := grade(t, file.String()).Summary(); !strings.Contains(got, "Graded: 30. Average of 30 results: 0.5") {
 				t.Errorf("separator %q: %s", separator, got)
 			}
 		}
@@ -65,6 +66,7 @@ func TestFormRowsKeepTheirOrderAndCells(t *testing.T) {
 func TestPastedText(t *testing.T) {
 	ada, bob := handIn("Ada", right), handIn("Bob", wrong)
 	links := strings.NewReplacer("ADA", ada, "BOB", bob, "CUT", bob[:len(bob)-3], "OLD", resultLink(election("1 1 1"), "Ada", 3),
+		"SET", address("https://u.example", homework.Link{Set: homework.Set{Problems: []problem.Problem{election("111 13 1")}}}),
 		"WRAPPED", ada[:50]+"\n"+ada[50:], "FILTERED", "https://filter.example/v3/__"+strings.Replace(bob, "#", "*", 1)+"__;Iw!!AbCd!eFgH$")
 
 	// Each row of want has the pasted cells, the name and the score, and then the start of the note.
@@ -77,7 +79,7 @@ func TestPastedText(t *testing.T) {
 		"a sentence":     {"Hi, see BOB", []string{"Name|Correct|Note", "Bob|0|"}},
 		"wrapped mail":   {"Hi,see WRAPPED,thanks", []string{"Name|Correct|Note", "Ada|1|"}},
 		"links alone":    {"BOB\nCUT\nADA\nBOB", []string{"Name|Correct|Note", "Bob|0|", "Bob||This link is incomplete", "Ada|1|", "Bob|0|Duplicate of line 1"}},
-		"a missing link": {"007\tforgot\n008\tADA\n\t\n009\t", []string{"Column 1|Column 2|Name in link|Correct|Note", "007|forgot|||No result link", "008|ADA|Ada|1|", "009||||No result link"}},
+		"a missing link": {"007\t\n008\tADA\n\t\n009\t", []string{"Column 1|Column 2|Name in link|Correct|Note", "007||||No result link", "008|ADA|Ada|1|", "009||||No result link"}},
 		"an empty first": {"Eve,\nAda,ADA", []string{"Column 1|Column 2|Name in link|Correct|Note", "Eve||||No result link", "Ada|ADA|Ada|1|"}},
 		"formulas":       {"=A1\tNote\n=1+1\tADA", []string{"'=A1|Note|Name in link|Correct|Note (2)", "'=1+1|ADA|Ada|1|"}},
 		"commas in names": {"L, Ada;ADA\nB, Bob;BOB", []string{
@@ -92,8 +94,27 @@ func TestPastedText(t *testing.T) {
 		"several links in a row": {"ADA\tADA\nOLD\tBOB", []string{
 			"Column 1|Column 2|Name in link|Correct|Note", "ADA|ADA|Ada|1|", "OLD|BOB|Bob|0|Belongs to another set",
 		}},
+		"a quotation mark that nothing closes": {"101\tADA\t\"hard\n102\tBOB\tok\n103\t\t5\"", []string{
+			"Column 1|Column 2|Column 3|Name in link|Correct|Note", `101|ADA|"hard|Ada|1|`, "102|BOB|ok|Bob|0|", `103||5"|||No result link`,
+		}},
+		"typed rows": {"a@u.example, 002, ADA\nno@u.example, 004\nb@u.example, 003, BOB", []string{
+			"Column 1|Column 2|Column 3|Name in link|Correct|Note", "a@u.example| 002| ADA|Ada|1|", "no@u.example| 004||||No result link", "b@u.example| 003| BOB|Bob|0|",
+		}},
+		"a link that is broken in a table": {"001\tWRAPPED\n002\t\n003\tBOB", []string{
+			"Column 1|Column 2|Name in link|Correct|Note", "001|" + ada[:50] + "|Ada||This link is incomplete", ada[50:] + "||||No result link", "002||||No result link", "003|BOB|Bob|0|",
+		}},
+		"the set's own link": {"Who,Solve SET,Link\nA,SET,ADA\nB,SET,", []string{
+			"Who|Solve SET|Link|Name in link|Correct|Note", "A|SET|ADA|Ada|1|", "B|SET||||No result link",
+		}},
+		"a title in a wide row": {"Week 5,,\nWho,Link,\nA,ADA,", []string{
+			"Who|Link|Column 3|Name in link|Correct|Note", "Week 5|||||No result link", "A|ADA||Ada|1|",
+		}},
+		"rows after a cell with lines": {"A,\"see\n\nADA\"\n,\nB,BOB\nB,BOB", []string{
+			"Column 1|Column 2|Name in link|Correct|Note", "A|see ADA|Ada|1|", "B|BOB|Bob|0|", "B|BOB|Bob|0|Duplicate of row 3",
+		}},
+		"a longer mail": {"Dear teacher,\nsorry, here it is: BOB\nWell, it was hard, but fun.\nBest regards,\nBob", []string{"Name|Correct|Note", "Bob|0|"}},
 		"two results in a row": {"ADA\tBOB", []string{
-			"Column 1|Column 2|Name in link|Correct|Note", "ADA|BOB|Ada|1|This line has several", "ADA|BOB|Bob|0|This line has several",
+			"Column 1|Column 2|Name in link|Correct|Note", "ADA|BOB|Ada|1|This row has several", "ADA|BOB|Bob|0|This row has several",
 		}},
 	} {
 		rows := savedRows(t, links.Replace(c.text))
@@ -113,15 +134,15 @@ func TestRowWithoutLinkIsListed(t *testing.T) {
 	if got := fmt.Sprint(b.Attention()[1:]); !strings.Contains(got, "3 bob@u.example · see my mail No result link") {
 		t.Errorf("to check: %s", got)
 	}
-	if got := b.Summary(); !strings.Contains(got, "Links found: 1.") || !strings.Contains(got, "Line 1 is the header") {
+	if got := b.Summary(); !strings.Contains(got, "Links found: 1.") || !strings.Contains(got, "Row 1 has the headings") {
 		t.Errorf("the summary: %s", got)
 	}
 }
 
 func TestLargeTableIsRefused(t *testing.T) {
-	for _, rest := range []string{strings.Repeat("\nx\ty", 5000), strings.Repeat("\tx", 200)} {
-		if _, err := Grade(texts.For("en"), "", "a\t"+handIn("Ada", right)+rest, 0); err == nil {
-			t.Errorf("accepted %.20q", rest)
+	for _, rest := range []string{strings.Repeat("\nx\ty", 5000), strings.Repeat("\tx", 200), strings.Repeat("\n\t\t\t", 1_000_000)} {
+		if _, err := Grade(texts.For("en"), "", "a\t"+handIn("Ada", right)+rest, Reading{}, 0); err == nil || !strings.Contains(err.Error(), "5000 rows") {
+			t.Errorf("%.20q: %v", rest, err)
 		}
 	}
 }

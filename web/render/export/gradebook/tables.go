@@ -13,16 +13,15 @@ type Row struct {
 	Link  string // the URL that the first cell opens, or ""
 }
 
-// Summary returns the number of links, the average score and the line of the header, as sentences.
+// Summary returns the number of links, the average score and the row of the header, as sentences.
 func (b *Book) Summary() string {
-	_, links := b.sheet.countLinks()
 	graded := 0
 	for _, e := range b.entries {
 		if e.isGraded {
 			graded++
 		}
 	}
-	sentences := []string{b.lang.Get("homework.summary", "links", strconv.Itoa(links), "graded", strconv.Itoa(graded))}
+	sentences := []string{b.lang.Get("homework.summary", "links", strconv.Itoa(b.linkCount), "graded", strconv.Itoa(graded))}
 
 	if len(b.counted) > 0 {
 		total := 0
@@ -31,21 +30,21 @@ func (b *Book) Summary() string {
 			total += score
 		}
 		average := strconv.FormatFloat(float64(total)/float64(len(b.counted)), 'f', 1, 64)
-		sentences = append(sentences, b.lang.Get("homework.average", "n", average, "all", strconv.Itoa(len(b.problems))))
+		sentences = append(sentences, b.lang.Count("homework.average", len(b.counted), "score", average, "all", strconv.Itoa(len(b.problems))))
 	}
 
 	if header := b.sheet.header; header != nil {
-		sentences = append(sentences, b.lang.Get("homework.header", "line", strconv.Itoa(header.line)))
+		sentences = append(sentences, b.lang.Get("homework.header", "row", strconv.Itoa(header.number)))
 	}
 	return b.join(sentences)
 }
 
 // Attention lists the links and rows that were not graded, or that share a name.
 func (b *Book) Attention() []Row {
-	rows := []Row{{Cells: []string{b.lang.Get("homework.line"), b.lang.Get("results.name"), b.lang.Get("homework.note")}}}
+	rows := []Row{{Cells: []string{b.lang.Get(b.placeKey()), b.lang.Get("results.name"), b.lang.Get("homework.note")}}}
 	for _, e := range b.entries {
 		if len(e.notes) > 0 {
-			rows = append(rows, Row{Cells: []string{strconv.Itoa(e.record.line), e.describe(), b.join(e.notes)}})
+			rows = append(rows, Row{Cells: []string{strconv.Itoa(e.record.number), e.describe(), b.join(e.notes)}})
 		}
 	}
 	return rows
@@ -63,7 +62,7 @@ func (e *entry) describe() string {
 	return strings.Join(cells, " · ")
 }
 
-// Mistakes lists how many students made each mistake at least once, beginning with the most common.
+// Mistakes lists how many results have each mistake at least once, beginning with the most common.
 func (b *Book) Mistakes() []Row {
 	var names, unexplained []string
 	for _, e := range b.counted {
@@ -75,7 +74,7 @@ func (b *Book) Mistakes() []Row {
 			}
 		}
 	}
-	rows := []Row{{Cells: []string{b.lang.Get("homework.mistake"), b.lang.Get("homework.students")}}}
+	rows := []Row{{Cells: []string{b.lang.Get("homework.mistake"), b.lang.Get("homework.results")}}}
 	for _, t := range append(rank(names), rank(unexplained)...) {
 		rows = append(rows, Row{Cells: []string{t.name, b.ratio(t.count, len(b.counted))}})
 	}
