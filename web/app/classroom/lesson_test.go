@@ -279,7 +279,7 @@ func TestTheResultsHaveOnlyQuestionsThatThePageCanWord(t *testing.T) {
 		{Number: 4, Kind: frame.QuestionWhoLeads, Term: 1, Right: 2, Given: []frame.MemberAnswer{{Member: 1, Choice: 1}}},
 	}})
 	pagetest.Expect(t, "the results", fmt.Sprint(p.Classroom.Class().Results),
-		"[{1 1 Does N2 agree to RequestVote from N1 (term 1)? Yes [{2 Ben No}]} {1 4 Who will win the election in term 1? N2 [{1 Anna N1}]}]")
+		"[{1 1 Does N2 agree to RequestVote from N1 (term 1)? Yes [{2 Ben No}] false} {1 4 Who will win the election in term 1? N2 [{1 Anna N1}] false}]")
 	pagetest.Expect(t, "the questions that are lacking", p.Classroom.Class().Lacking(), 1)
 }
 

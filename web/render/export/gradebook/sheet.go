@@ -35,7 +35,6 @@ type record struct {
 	cells         []string
 	hasStrayQuote bool // no program writes such a row into a CSV file
 	links         []homework.Found
-	linkCell      int // the index of the last cell with a link
 }
 
 // readSheet reads a text. It stops after more than linksMax links, or rowsMax rows and a header.
@@ -94,8 +93,12 @@ func findTable(text string) sheet {
 		}
 
 		isRectangle := len(rows) > 1 && usualCount == len(rows)
-		isMail := s.mayBeMail() && !isRectangle && !slices.ContainsFunc(rows, (*record).hasLinkBesideCell)
-		if share := float64(usualCount) / float64(len(rows)); 2*splitCount > len(rows) && !isMail && share > bestShare {
+		isMail := (format == "tabs" || s.mayBeMail()) && !isRectangle && !slices.ContainsFunc(rows, s.hasLinkBesideCell)
+		switch share := float64(usualCount) / float64(len(rows)); {
+		case 2*splitCount <= len(rows) || isMail:
+		case format == "tabs": // they always end a cell, whereas a cell can have commas
+			return s
+		case share > bestShare:
 			best, bestShare = s, share
 		}
 	}
@@ -109,12 +112,13 @@ func (s *sheet) mayBeMail() bool {
 	return s.format != "tabs" && (width <= 2 || count == 1 || 2*count <= len(s.records))
 }
 
-// hasLinkBesideCell reports whether a row has a link and another cell. In a sentence, a space would follow the separator.
-func (r *record) hasLinkBesideCell() bool {
-	isPadded := func(cell string) bool { return strings.HasPrefix(cell, " ") }
-	filled := slices.DeleteFunc(slices.Clone(r.cells), isBlank)
-	return len(filled) > 1 && slices.ContainsFunc(filled, homework.MayHoldLink) && !slices.ContainsFunc(r.cells, isPadded)
+// hasLinkBesideCell reports whether a row has a link and another cell. In a sentence, a space would follow a comma.
+func (s *sheet) hasLinkBesideCell(r *record) bool {
+	isPadded := func(cell string) bool { return s.format != "tabs" && strings.HasPrefix(cell, " ") }
+	return r.filledCount() > 1 && slices.ContainsFunc(r.cells, homework.MayHoldLink) && !slices.ContainsFunc(r.cells, isPadded)
 }
+
+func (r *record) filledCount() int { return len(slices.DeleteFunc(slices.Clone(r.cells), isBlank)) }
 
 // usualWidth returns the number of cells, above 1, that most records have, and how many have it.
 func usualWidth(records []*record) (width, count int) {
@@ -133,10 +137,10 @@ func (s *sheet) findLinks() {
 	count := 0
 	for _, r := range s.records {
 		s.width = max(s.width, len(r.cells))
-		for i, cell := range r.cells {
+		for _, cell := range r.cells {
 			for _, found := range homework.Find(cell, max(0, linksMax+1-count)) {
 				if found.Err != nil || len(found.Answers) > 0 {
-					r.links, r.linkCell = append(r.links, found), i
+					r.links = append(r.links, found)
 					count++
 				}
 			}
@@ -145,17 +149,15 @@ func (s *sheet) findLinks() {
 }
 
 // takeHeader makes the first full row the header, unless it is a student's. headings is as in Reading, and overrides that.
-// A full row reaches across the table and has text above the links, which a title doesn't.
+// A row is full if most of its cells have text, which a title's don't.
 func (s *sheet) takeHeader(headings string) {
-	first := slices.IndexFunc(s.records, func(r *record) bool { return len(r.links) > 0 })
-	if first < 0 || headings == "no" {
+	width, _ := usualWidth(s.records)
+	i := slices.IndexFunc(s.records, func(r *record) bool { return len(r.links) > 0 || 2*r.filledCount() > width })
+	if i < 0 || headings == "no" {
 		return
 	}
 
-	width, _ := usualWidth(s.records)
-	column := s.records[first].linkCell
-	i := slices.IndexFunc(s.records, func(r *record) bool { return len(r.cells) >= max(width, column+1) && !isBlank(r.cells[column]) })
-	if i < 0 || i >= first || slices.ContainsFunc(s.records[i].cells, isEmailAddress) {
+	if isStudent := len(s.records[i].links) > 0 || slices.ContainsFunc(s.records[i].cells, isEmailAddress); isStudent {
 		if headings != "yes" {
 			return
 		}

@@ -67,6 +67,7 @@ func TestPastedText(t *testing.T) {
 	ada, bob := handIn("Ada", right), handIn("Bob", wrong)
 	links := strings.NewReplacer("ADA", ada, "BOB", bob, "CUT", bob[:len(bob)-3], "OLD", resultLink(election("1 1 1"), "Ada", 3),
 		"SET", address("https://u.example", homework.Link{Set: homework.Set{Problems: []problem.Problem{election("111 13 1")}}}),
+		"START", ada[:50], "END", ada[50:],
 		"WRAPPED", ada[:50]+"\n"+ada[50:], "FILTERED", "https://filter.example/v3/__"+strings.Replace(bob, "#", "*", 1)+"__;Iw!!AbCd!eFgH$")
 
 	// Each row of want has the pasted cells, the name and the score, and then the start of the note.
@@ -101,7 +102,7 @@ func TestPastedText(t *testing.T) {
 			"Column 1|Column 2|Column 3|Name in link|Correct|Note", "a@u.example| 002| ADA|Ada|1|", "no@u.example| 004||||No result link", "b@u.example| 003| BOB|Bob|0|",
 		}},
 		"a link that is broken in a table": {"001\tWRAPPED\n002\t\n003\tBOB", []string{
-			"Column 1|Column 2|Name in link|Correct|Note", "001|" + ada[:50] + "|Ada||This link is incomplete", ada[50:] + "||||No result link", "002||||No result link", "003|BOB|Bob|0|",
+			"Column 1|Column 2|Name in link|Correct|Note", "001|START|Ada||This link is incomplete", "END||||No result link", "002||||No result link", "003|BOB|Bob|0|",
 		}},
 		"the set's own link": {"Who,Solve SET,Link\nA,SET,ADA\nB,SET,", []string{
 			"Who|Solve SET|Link|Name in link|Correct|Note", "A|SET|ADA|Ada|1|", "B|SET||||No result link",
@@ -111,6 +112,13 @@ func TestPastedText(t *testing.T) {
 		}},
 		"rows after a cell with lines": {"A,\"see\n\nADA\"\n,\nB,BOB\nB,BOB", []string{
 			"Column 1|Column 2|Name in link|Correct|Note", "A|see ADA|Ada|1|", "B|BOB|Bob|0|", "B|BOB|Bob|0|Duplicate of row 3",
+		}},
+		"mail with tabs": {"From:\tAda\nTo:\tProf\nSubject:\tHW\nWRAPPED\nFrom:\tBob\nTo:\tProf\nBOB", []string{"Name|Correct|Note", "Ada|1|", "Bob|0|"}},
+		"uneven rows with commas in names": {"L, Ada\t1\tADA\nN, Eve\t2\nB, Bob\t3\tBOB", []string{
+			"Column 1|Column 2|Column 3|Name in link|Correct|Note", "L, Ada|1|ADA|Ada|1|", "N, Eve|2||||No result link", "B, Bob|3|BOB|Bob|0|",
+		}},
+		"no heading above the links": {"ID\tWho\n1\tZoe\till\n2\tA\tADA", []string{
+			"ID|Who|Column 3|Name in link|Correct|Note", "1|Zoe|ill|||No result link", "2|A|ADA|Ada|1|",
 		}},
 		"a longer mail": {"Dear teacher,\nsorry, here it is: BOB\nWell, it was hard, but fun.\nBest regards,\nBob", []string{"Name|Correct|Note", "Bob|0|"}},
 		"two results in a row": {"ADA\tBOB", []string{
