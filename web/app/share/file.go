@@ -30,7 +30,7 @@ type ExportRequest struct {
 // Export offers the run as a file in the format with this name. Depending on the format, the file has the current moment,
 // the time range of the timeline, or the run as far as the visitor has seen it.
 func (s *Share) Export(name string, scene view.Scene) {
-	if s.Platform == nil || scene.Run.Protocol == nil {
+	if !s.canDeliver() || scene.Run.Protocol == nil {
 		return
 	}
 	for _, format := range ExportFormats {

@@ -2,6 +2,7 @@ package share
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -68,5 +69,28 @@ func TestARecordingAndADraftWaitForTheLink(t *testing.T) {
 	}
 	if !slices.Equal(d.given, []string{"text", "code"}) || s.IsOpen {
 		t.Errorf("the browser got %q; the dialog is open: %t", d.given, s.IsOpen)
+	}
+}
+
+func TestNothingIsSavedOrCopiedWhileTheTitleIsWrong(t *testing.T) {
+	s, d := newDownloads()
+	s.OpenForRun(0, true)
+	answer(s, 1, frame.Link{Code: "old", Text: "old", FitsInLink: true})
+
+	s.SetTitle(strings.Repeat("题", 45), 0, true)
+	s.SaveRecording()
+	s.Export("json", view.Scene{Run: &s.player.Sides[0].Run})
+	s.Copy("link", "old")
+	s.MakeShortLink()
+	s.OpenFigureEditor(true)
+	if len(d.given)+len(d.copied)+len(d.shortened) > 0 || d.order.Format != "" {
+		t.Fatalf("saved %q, exported %q, copied %q, shortened %d links", d.given, d.order.Format, d.copied, len(d.shortened))
+	}
+
+	s.SetTitle("题", 0, true)
+	s.SaveRecording()
+	answer(s, 2, frame.Link{Code: "new", Text: "new"})
+	if !slices.Equal(d.given, []string{"new"}) {
+		t.Errorf("with a corrected title, saved %q", d.given)
 	}
 }

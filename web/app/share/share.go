@@ -178,10 +178,15 @@ func (s *Share) finishRenewal() {
 	}
 }
 
+// canDeliver reports whether anything may be copied or saved. While the title is wrong, it would get the previous one.
+func (s *Share) canDeliver() bool {
+	return s.Platform != nil && (s.Lesson != nil || s.TitleField.Problem == "")
+}
+
 // whenRenewed calls use as soon as the links have the title that was typed.
 func (s *Share) whenRenewed(use func()) {
 	switch {
-	case s.Platform == nil || !s.HasLink:
+	case !s.canDeliver() || !s.HasLink:
 	case s.isRenewing:
 		s.afterRenewal = use
 	default:
@@ -199,11 +204,19 @@ func (s *Share) requestLinkOf(side *player.Side, until consensus.Time, onLink fu
 	player.Ask(side, frame.GetLink{Until: until, Title: s.Title, Markers: s.markersOf(side)}, onLink, onRefusal)
 }
 
-// SetTitle sets the title that was typed, and makes the link again.
-func (s *Share) SetTitle(text string, until consensus.Time, isOwnRun bool) {
+// EditTitle records the title as it is being typed, and says at once if it is wrong.
+func (s *Share) EditTitle(text string) {
 	s.TitleField.Edit(text)
 	if len(text) > titleBytesMax || strings.ContainsAny(text, "\n\r\t") {
 		s.TitleField.Problem = texts.Get("share.title.wrong", "n", strconv.Itoa(titleBytesMax))
+		s.CopiedItem, s.afterRenewal = "", nil
+	}
+}
+
+// SetTitle sets the title that was typed, and makes the link again.
+func (s *Share) SetTitle(text string, until consensus.Time, isOwnRun bool) {
+	s.EditTitle(text)
+	if s.TitleField.Problem != "" {
 		return
 	}
 	s.Title = strings.TrimSpace(text)
@@ -242,7 +255,7 @@ func (s *Share) shorten() {
 
 // Copy copies an item of the dialog. If the title has just changed, it waits until the item has the new title.
 func (s *Share) Copy(name, text string) {
-	if s.Platform == nil {
+	if !s.canDeliver() {
 		return
 	}
 	if s.isRenewing {
