@@ -153,10 +153,10 @@ type (
 		FromStart    bool
 		ClientEvents []linearizability.Event
 	}
-	// CheckScript asks whether OpenLink would accept the text of a script or recording. The open run stays open.
+	// CheckScript asks whether OpenLink would accept a link, a script or a recording. The open run stays open.
 	CheckScript struct {
 		Text         string
-		ListsSkipped bool // also run it, to fill in ScriptChecked.Warnings
+		ListsSkipped bool // the text was typed: also look for typos, and run it to fill in ScriptChecked.Warnings
 	}
 	// CheckLogs asks what could happen in a cluster that starts from the given logs. The open run stays open.
 	CheckLogs struct {

@@ -89,13 +89,19 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 
 // checkScript finds out whether a text can be run. A missing plugin is no obstacle, because the page asks for its file.
 func checkScript(f frame.CheckScript) (checked frame.ScriptChecked) {
-	text := f.Text
-	rec, linked, err := readRunText(text)
+	text, read := f.Text, ReadLink
+	if f.ListsSkipped {
+		read = readRunText
+	}
+
+	rec, linked, err := read(text)
 	if err == nil {
 		catalog.Adapt(&rec)
 		checked.Canonical = rec.Script.String()
 		checked.Readable = rec.Script.StringFor(catalog.Known())
-		if !linked.IsRecording {
+		if linked.IsRecording {
+			err = catalog.CheckNames(&rec)
+		} else if f.ListsSkipped {
 			err = scenario.CheckHandwritten(text, catalog.Known())
 		}
 	}
@@ -103,8 +109,12 @@ func checkScript(f frame.CheckScript) (checked frame.ScriptChecked) {
 		checked.Line = uint32(e.Line)
 	}
 
+	var opened *run
 	if err == nil {
-		_, err = newRun(checked.Canonical)
+		opened, err = newRun(checked.Canonical)
+	}
+	if err == nil && linked.IsRecording {
+		_, err = rerun.New(&rec, opened.config, 0 /* default event limit */)
 	}
 	if err == nil && f.ListsSkipped {
 		checked.Warnings, err = warnOfSkipped(&rec.Script, text)

@@ -15,12 +15,12 @@ func TestScriptTypos(t *testing.T) {
 		"latency 5ms jiter 1ms": "jitter", "option hartbeat 5ms": "heartbeat", "off raft.voteonce": "raft.vote-once",
 		"at 1s request c1: sett x 2": "set", "at 1s request c1: GET x": "get",
 	} {
-		checked := checkScript(frame.CheckScript{Text: "seed 1\n" + line + "\n"})
+		checked := checkScript(frame.CheckScript{Text: "seed 1\n" + line + "\n", ListsSkipped: true})
 		if why := phrase.English(checked.Why); checked.Line != 2 || !strings.HasSuffix(why, `did you mean "`+want+`"?`) {
 			t.Errorf("%s: line %d, %q; want %s on line 2", line, checked.Line, why, want)
 		}
 	}
-	if why := checkScript(frame.CheckScript{Text: "at 1s crxxh n1\n"}).Why; !strings.Contains(why, "the actions are") {
+	if why := checkScript(frame.CheckScript{Text: "at 1s crxxh n1\n", ListsSkipped: true}).Why; !strings.Contains(why, "the actions are") {
 		t.Errorf("two wrong letters: %q", why)
 	}
 	if _, err := newRun("at 1s request c1: sett x 2\n"); err != nil {
@@ -32,7 +32,7 @@ func TestScriptTypos(t *testing.T) {
 		valid = append(valid, text)
 	}
 	for _, text := range valid {
-		if why := checkScript(frame.CheckScript{Text: text}).Why; why != "" {
+		if why := checkScript(frame.CheckScript{Text: text, ListsSkipped: true}).Why; why != "" {
 			t.Error(why)
 		}
 	}
@@ -55,7 +55,7 @@ func TestCommandsMustParse(t *testing.T) {
 		{"engine synod", "propose 1 put x=1", ""},
 	} {
 		script := c.setup + "\nat 1s request c1: " + c.command + "\n"
-		checked := checkScript(frame.CheckScript{Text: script})
+		checked := checkScript(frame.CheckScript{Text: script, ListsSkipped: true})
 		why := phrase.English(checked.Why)
 		if (why == "") != (c.want == "") || !strings.Contains(why, c.want) || why != "" && checked.Line != 2 {
 			t.Errorf("%q: got %q on line %d, want %q", script, why, checked.Line, c.want)

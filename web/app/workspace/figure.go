@@ -26,7 +26,13 @@ func (w *Workspace) OpenFigure(link, look string) {
 		w.Refuse(texts.Get("link.file.no-figure"))
 	case len(link)+len(look) > frame.RecordingMax:
 		w.Refuse(texts.Get("link.file.large"))
-	case !w.NeedsPlayground(func() { w.OpenFigure(link, look) }) && w.CheckCanReplace():
+	default:
+		w.checkFile(link, func() { w.openFigure(link, look) })
+	}
+}
+
+func (w *Workspace) openFigure(link, look string) {
+	if !w.NeedsPlayground(func() { w.openFigure(link, look) }) && w.CheckCanReplace() {
 		w.OpenOrigin(&share.Origin{Address: link, IsFile: true, Look: look, OpensEditor: true}, nil)
 	}
 }
