@@ -126,3 +126,28 @@ func TestExtendedNothingInTheWay(t *testing.T) {
 		check("manual after a question", "#app:not(:has(.answers button)) #moves li")
 	})
 }
+
+func TestExtendedEditAndFastForwardCoverNothing(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.Size(1366, 650)
+	p.Go("/")
+	p.elect()
+	p.pause()
+	p.WaitFor("[data-story] #logs-edit")
+
+	// The real label comes and goes with the pace of the run.
+	p.Wait(`(document.querySelector(".scrub").insertAdjacentHTML("beforeend", '<p class="skipping">Label</p>'), true)`)
+	top := func(selector string) float64 {
+		return Eval[float64](p, `document.querySelector(`+quote(selector)+`).getBoundingClientRect().top`)
+	}
+	if above := top(".time") - top(".skipping"); above > 0 {
+		t.Errorf("the fast-forward label reaches %v pixels into the notices", above)
+	}
+
+	const buttonHeight, headerMargin = 24, 4 // the logs draw nothing in that margin
+	if overlap := top("#logs-edit") + buttonHeight - top("#logs") - headerMargin; overlap > 0 {
+		t.Errorf("Edit covers %v pixels of the header of the logs", overlap)
+	}
+}
