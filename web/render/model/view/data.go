@@ -2,6 +2,7 @@ package view
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"parley/consensus"
@@ -237,9 +238,16 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 	}
 
 	topics := recentTopics(run, eventCount)
+	topicsOf := func(n *trace.Node) []string {
+		if n.Up {
+			return topics
+		}
+		// Later requests must not change which part of its data a down node shows.
+		return recentTopics(run, sort.Search(eventCount, func(i int) bool { return run.Event(i).T >= n.UpOrDownSince }))
+	}
 	if run.traits.hasRegisters {
 		for i := range copies {
-			copies[i] = registerCopy(run, eventCount, st.Nodes[i].ID, topics, lineCount)
+			copies[i] = registerCopy(run, eventCount, st.Nodes[i].ID, topicsOf(&st.Nodes[i]), lineCount)
 		}
 		return copies
 	}
@@ -254,7 +262,7 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 		}
 
 		c := Copy{IsKnown: true, Index: change.index, machine: x.machine(change.version)}
-		for _, f := range c.machine.(consensus.Summarizer).Summary(topics, lineCount) {
+		for _, f := range c.machine.(consensus.Summarizer).Summary(topicsOf(&st.Nodes[i]), lineCount) {
 			c.Lines = append(c.Lines, DataLine{Name: f.Name, Value: run.TranslateMachineValue(f.Value)})
 		}
 		copies[i] = c
@@ -303,7 +311,7 @@ func markDisagreement(lines, others []DataLine) {
 }
 
 // recentTopics returns the arguments of the last writes that clients have asked for, the newest first. They are the same
-// for all nodes, so that all show the same part of their data.
+// for all running nodes, so that all show the same part of their data.
 func recentTopics(run *Run, eventCount int) (topics []string) {
 	const requestsMax, wordsMax = 8, 4
 	requests := run.Index.Requests
