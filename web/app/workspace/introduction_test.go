@@ -87,6 +87,19 @@ func TestPaxosOpensWithTwoProposals(t *testing.T) {
 	pagetest.Expect(t, "one click further", p.Side().Algorithm(), "multipaxos")
 }
 
+func TestADuelReplacesTheIntroduction(t *testing.T) {
+	for wait := consensus.Duration(0); wait <= 14*second; wait += second {
+		p := pagetest.Open(t, nil)
+		pressAlgorithm(p, "Paxos")
+		p.Play(wait)
+		pagetest.Expect(t, "the button after "+wait.String(), p.Screen().Acts.CanDuel, true)
+
+		p.Acted(p.Requests.StartDuel)
+		pagetest.Expect(t, "the duel", p.ActionsOf(0), "request c1 via n1: propose 1 red; request c2 via n2: propose 1 blue")
+		pagetest.Contains(t, "the script", p.Side().Script, "\nseed 3\n")
+	}
+}
+
 func TestTheInvitationShrinksToTheLessonOfTheAlgorithm(t *testing.T) {
 	p, platform := pagetest.Open(t, nil).Connect()
 	pagetest.Expect(t, "before any action", p.Screen().LessonSuggestion, "")
