@@ -36,8 +36,8 @@ func TestHeadlinesAreInTheWordsOfTheAlgorithm(t *testing.T) {
 		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\nat 10ms request c2 via n4: set x 2\n", 25 * ms,
 			"Dueling proposers: N2 and N4 propose at once; the highest ballot is 1.N4."},
 		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 45 * ms, "N2 has a quorum of promises and proposes with ballot 1.N2."},
-		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 300 * ms, "“set x 1” is chosen: 5 of 5 nodes accepted it."},
-		{separateAcceptors + "at 1ms crash n4\nat 10ms request c1 via n1: set x 1\n", 300 * ms, "“set x 1” is chosen: 2 of 3 acceptors accepted it."},
+		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 300 * ms, "“set x 1” is chosen: 5 of 5 nodes accepted it in ballot 1.N2."},
+		{separateAcceptors + "at 1ms crash n4\nat 10ms request c1 via n1: set x 1\n", 300 * ms, "“set x 1” is chosen: 2 of 3 acceptors accepted it in ballot 1.N1."},
 		{separateAcceptors + "at 1ms partition n2 | n3 | n1 n4 n5 n6\n", 5 * ms, "Nothing can be decided: no node can reach 2 of 3 acceptors."},
 		{"engine multipaxos\nnodes 5\nclients 2\nseed 26783\nat 230ms request c1: set x 1\nat 278.2ms crash n5\nat 762.7ms request c2: set c 2\n" +
 			"at 812.8ms partition n2 | n1 n3 n4 n5\nat 1.0357s heal all\n", 1052 * ms,

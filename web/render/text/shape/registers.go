@@ -80,6 +80,6 @@ func (*registers) DescribeDecision(m Moment, _ *view.Decision) string {
 	if !newest.Chosen {
 		return ""
 	}
-	return m.Run.Lang.Count("status.committed-slots", newest.Acceptors.Len(),
+	return m.Run.Lang.Count("status.chosen-in-ballot", newest.Acceptors.Len(), "term", m.Run.TermText(newest.Term),
 		"command", wording.QuoteText(newest.Value), "nodes", strconv.Itoa(len(m.State.Nodes)), "voters", m.VotersWord())
 }
