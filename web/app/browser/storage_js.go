@@ -51,4 +51,10 @@ func (b *browser) listenPageHide() {
 	js.Global().Call("addEventListener", "pagehide", savePage)
 	js.Global().Call("addEventListener", "pagehide", callback.Func(func([]js.Value) { b.page.Classroom.SayGoodbye() }))
 	b.document.Call("addEventListener", "visibilitychange", savePage)
+
+	// site.js calls this before it reloads the page in another language.
+	js.Global().Get("parley").Set("prepareReload", callback.Func(func(args []js.Value) {
+		reload := args[0]
+		b.page.PrepareReload(func() { reload.Invoke() })
+	}))
 }

@@ -24,6 +24,7 @@
 //	compare.go       a second run beside the first
 //	replay.go        the same faults again with other settings
 //	version.go       the description of the open run
+//	undotext.go      the undo history as text, for a reload
 //	undo.go          Undo, Redo and branches; tabs.go: the same while nodes are in tabs
 //	storage.go       the state that survives a reload
 //

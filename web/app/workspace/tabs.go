@@ -2,7 +2,6 @@ package workspace
 
 import (
 	"slices"
-	"strings"
 
 	"parley/consensus"
 	"parley/web/app/player"
@@ -111,39 +110,4 @@ func (h *History) NoteFork(at consensus.Time) bool {
 		})
 	}
 	return isFork
-}
-
-// encodedStackMax limits each stack in the result of Encode, in bytes. A browser stores about 5 MB for a tab.
-const encodedStackMax = 512 << 10
-
-// Encode returns the latest versions that Undo and Redo restore, without their branches. A form feed separates the stacks.
-func (h *History) Encode() string { return encodeStack(h.undoStack) + "\f" + encodeStack(h.redoStack) }
-
-// Decode replaces the history with one that Encode returned. It skips malformed versions.
-func (h *History) Decode(text string) {
-	undo, redo, _ := strings.Cut(text, "\f")
-	h.undoStack = decodeStack(undo)
-	h.redoStack = decodeStack(redo)
-	h.branch = branchID{}
-}
-
-// encodeStack returns a line for each version.
-func encodeStack(stack []Version) (text string) {
-	for _, v := range slices.Backward(stack) {
-		line := v.Encode()
-		if len(line)+len(text) >= encodedStackMax {
-			break
-		}
-		text = line + "\n" + text
-	}
-	return text
-}
-
-func decodeStack(text string) (stack []Version) {
-	for line := range strings.SplitSeq(text, "\n") {
-		if v, ok := DecodeVersion(line); ok {
-			stack = append(stack, v)
-		}
-	}
-	return stack
 }

@@ -60,10 +60,10 @@ func (r *Requests) sendQueued() {
 	}
 }
 
-// saveQueue returns the queue for a version in the history. It is empty if a client is idle: that client would take a
-// request as soon as Undo has restored the version, and so add an action.
+// saveQueue returns the queue for a version in the history. It is empty if a request is due and a client is idle: that
+// client would take it as soon as Undo has restored the version, and so add an action.
 func (r *Requests) saveQueue() requestQueue {
-	if r.WaitingCount() == 0 || r.hasIdleClient() {
+	if r.WaitingCount() == 0 || r.ws.Player.T() >= r.queue.notBefore && r.hasIdleClient() {
 		return requestQueue{}
 	}
 	return r.queue.clone()

@@ -69,3 +69,17 @@ func TestARequestThatWaitsClosesTheMenu(t *testing.T) {
 	pagetest.Expect(t, "the requests that wait", p.Requests.WaitingCount(), 1)
 	pagetest.Expect(t, "the menu is open", p.Popover.IsOpen(), false)
 }
+
+func TestUndoOfAnActionInThePastKeepsARequestThatWaits(t *testing.T) {
+	p := withBusyClient(t)
+	p.Acted(func() { p.Requests.SendWrite(3) })
+	before := p.ActionsOf(0)
+
+	p.Acted(func() { p.Seek(50 * ms) }) // the client is idle there
+	p.Acted(p.Actions.CrashLeader)
+	pagetest.Expect(t, "the requests that wait on the new branch", p.Requests.WaitingCount(), 0)
+
+	p.Acted(p.History.Undo)
+	pagetest.Expect(t, "the requests that wait after Undo", p.Requests.WaitingCount(), 1)
+	pagetest.Expect(t, "the actions", p.ActionsOf(0), before)
+}
