@@ -18,6 +18,19 @@ func offered(p *pagetest.Visitor) string {
 	return fmt.Sprint(p.Version(), " ", p.Share.Title, " undo: ", p.History.CanUndo(), " redo: ", p.History.CanRedo(), " ", p.History.Branches())
 }
 
+// playOn plays for a span of the run, and past the end of a shared link, at which a reloaded page rests.
+func playOn(p *pagetest.Visitor, span consensus.Duration) {
+	end := p.Player.T() + span
+	p.SetSpeed(12)
+	p.Until("the time passing", func() bool {
+		p.Player.Play()
+		return p.Player.T() >= end
+	})
+	p.Player.Pause()
+	p.Player.LimitFrontier(end)
+	p.Player.Show(end)
+}
+
 func TestAReloadKeepsUndoAndBranches(t *testing.T) {
 	for seed := range uint64(12) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
@@ -41,7 +54,7 @@ func TestAReloadKeepsUndoAndBranches(t *testing.T) {
 				case dice < 4:
 					both("an action", func(p *pagetest.Visitor) { p.Actions.CrashOrRestart(consensus.NodeID(n%2 + 1)) })
 				case dice < 7:
-					both("playing", func(p *pagetest.Visitor) { p.Pass(consensus.Duration(n/10) * ms) })
+					both("playing", func(p *pagetest.Visitor) { playOn(p, consensus.Duration(n/10)*ms) })
 				case dice < 10:
 					both("a rewind", func(p *pagetest.Visitor) { p.Seek(p.Player.End() / ms * consensus.Time(n) / 1000 * ms) })
 				case dice < 12:

@@ -55,7 +55,11 @@ func (b *Book) listEntries() {
 // admit decides which entries are graded, and writes the notes.
 func (b *Book) admit(setID string) {
 	refer := func(key string, to *entry) []string {
-		return []string{b.lang.Get(key, "place", b.lang.Get(b.placeKey()+".number", "number", strconv.Itoa(to.record.number)))}
+		place := "homework.row.number"
+		if b.sheet.format == plainText {
+			place = "homework.line.number"
+		}
+		return []string{b.lang.Get(key, "place", b.lang.Get(place, "number", strconv.Itoa(to.record.number)))}
 	}
 	firstByName := map[string]*entry{}
 	for _, e := range b.entries {
