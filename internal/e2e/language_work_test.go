@@ -16,7 +16,7 @@ func TestExtendedLanguageButtonKeepsTheVisitorsWork(t *testing.T) {
 		p.Click(`[data-act="crash-leader"]`)
 		p.WaitFor(restart)
 		p.Click(`button[data-language="zh"]`)
-		p.Wait(`document.documentElement.lang.startsWith("zh") && ` + ready)
+		p.Wait(`document.documentElement?.lang.startsWith("zh") && ` + ready)
 		p.WaitFor(restart)
 	}
 

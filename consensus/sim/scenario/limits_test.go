@@ -44,7 +44,7 @@ func TestTextsAndDisksMayHaveTheirLargestSizeButNoMore(t *testing.T) {
 	for _, c := range []struct {
 		check func(string) error
 		most  int
-	}{{checkTitle, TitleMax}, {checkCommand, consensus.CommandMax}, {checkDisk, DiskMax}} {
+	}{{CheckTitle, TitleMax}, {checkCommand, consensus.CommandMax}, {checkDisk, DiskMax}} {
 		longest := strings.Repeat("x", c.most)
 		if err := c.check(longest); err != nil {
 			t.Error(err)

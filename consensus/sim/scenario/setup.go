@@ -37,7 +37,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		return p.collectLogLine(s)
 	case "title":
 		script.Title, err = parseText(s.takeRest(), word)
-		err = cmp.Or(err, checkTitle(script.Title))
+		err = cmp.Or(err, CheckTitle(script.Title))
 	case "figure":
 		_, err = parseFigure(s.takeRest())
 	case "engine":

@@ -323,7 +323,7 @@ func (a *Action) ValidateFor(p *spec.Protocol) error {
 // Validate returns an error if the script is out of its bounds. The parser returns only valid scripts, and
 // it can read the text that String returns for any valid script.
 func (s *Script) Validate() error {
-	if err := cmp.Or(checkTitle(s.Title), s.Setup.Validate(), checkTime(s.Duration)); err != nil {
+	if err := cmp.Or(CheckTitle(s.Title), s.Setup.Validate(), checkTime(s.Duration)); err != nil {
 		return err
 	}
 	if err := s.checkActions(); err != nil {
@@ -501,7 +501,7 @@ func checkCommand(s string) error {
 	return nil
 }
 
-func checkTitle(s string) error {
+func CheckTitle(s string) error {
 	if len(s) > TitleMax {
 		return phrase.Errorf("a title can be at most {1} bytes, not {2}", TitleMax, len(s))
 	}

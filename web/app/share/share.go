@@ -95,8 +95,6 @@ func (s *Share) markersOf(side *player.Side) []scenario.Marker {
 	return s.player.Markers
 }
 
-const titleBytesMax = 120
-
 // OpenForRun opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
 // bar shows the link, unless a reload would then lose one side of a comparison, or the look of a figure.
 func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) { s.openForRun(until, isOwnRun, nil) }
@@ -207,8 +205,8 @@ func (s *Share) requestLinkOf(side *player.Side, until consensus.Time, onLink fu
 // EditTitle records the title as it is being typed, and says at once if it is wrong.
 func (s *Share) EditTitle(text string) {
 	s.TitleField.Edit(text)
-	if len(text) > titleBytesMax || strings.ContainsAny(text, "\n\r\t") {
-		s.TitleField.Problem = texts.Get("share.title.wrong", "n", strconv.Itoa(titleBytesMax))
+	if scenario.CheckTitle(text) != nil {
+		s.TitleField.Problem = texts.Get("share.title.wrong", "n", strconv.Itoa(scenario.TitleMax))
 		s.CopiedItem, s.afterRenewal = "", nil
 	}
 }

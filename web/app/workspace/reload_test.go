@@ -196,3 +196,38 @@ func TestTheAddressCarriesARunThatTheStorageRefuses(t *testing.T) {
 		pagetest.Expect(t, name, b.Reload(p).ActionsOf(0), p.ActionsOf(0))
 	}
 }
+
+// newBranchedRun returns a browser whose only tab has a run with two branches.
+func newBranchedRun(t *testing.T) (*pagetest.Browser, *pagetest.Visitor) {
+	b, p := newAuthor(t)
+	p.Acted(func() { p.Seek(50 * ms) })
+	p.Acted(func() { p.Actions.CrashOrRestart(1) })
+	pagetest.Expect(t, "the branches", len(p.History.Branches()), 2)
+	return b, p
+}
+
+func TestBackFromALessonsPageKeepsTheBranches(t *testing.T) {
+	b, p := newBranchedRun(t)
+	want := offered(p)
+	pagetest.Expect(t, "after Back", offered(b.LoadEntry(b.Follow(p, "learn/leader-crash"), -1)), want)
+}
+
+func TestAnOutdatedHistoryIsNotTakenForThatOfTheRun(t *testing.T) {
+	_, p := newBranchedRun(t)
+	p.Save()
+	p.Acted(p.History.Undo)
+	p.Acted(func() { p.Actions.CrashOrRestart(2) })
+
+	crashed := pagetest.Load(t, p.Stored)
+	pagetest.Expect(t, "the actions", crashed.ActionsOf(0), p.ActionsOf(0))
+	pagetest.Expect(t, "the branches", len(crashed.History.Branches()), 0)
+}
+
+func TestATitleThatNoScriptCanHoldIsRefused(t *testing.T) {
+	_, p := newAuthor(t)
+	before := p.Version().Scripts
+	p.Acted(p.ToggleShare)
+	p.Acted(func() { p.SetRunTitle("a\u2028b") })
+	pagetest.Contains(t, "the problem", p.Share.TitleField.Problem, "one line")
+	pagetest.Expect(t, "the run", p.Version().Scripts, before)
+}
