@@ -38,7 +38,7 @@ jobs:
           path: |
             ${{ steps.go.outputs.modules }}
             ${{ steps.go.outputs.builds }}
-          key: ${{ matrix.target }}-${{ steps.go.outputs.key }}-${{ hashFiles('go.sum', '*/go.sum') }}
+          key: ${{ matrix.target }}-${{ steps.go.outputs.key }}-${{ hashFiles('go.sum', 'realsystems/go.sum', 'examples/bench/go.sum') }}
       # Go's test cache does not notice changes to the programs that a test builds or starts.
       - run: go clean -testcache
       - run: .ci/run ${{ matrix.target }}

@@ -501,6 +501,7 @@ func checkCommand(s string) error {
 	return nil
 }
 
+// CheckTitle returns an error unless a script can have a title.
 func CheckTitle(s string) error {
 	if len(s) > TitleMax {
 		return phrase.Errorf("a title can be at most {1} bytes, not {2}", TitleMax, len(s))

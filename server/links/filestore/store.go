@@ -59,11 +59,13 @@ func creatorOf(client string) limit.Client { return limit.ClientOf(client) & 0xf
 type Store struct {
 	files                     *datadir.Folder
 	removedDir                string
+	log                       *slog.Logger
 	bytesMax, creatorBytesMax int
 
-	mu        sync.Mutex
-	byID      map[string]*link
-	diskBytes limit.Usage
+	mu          sync.Mutex
+	byID        map[string]*link
+	diskBytes   limit.Usage
+	loggedLimit string // the last one that has refused a link, until another link is stored
 }
 
 // Open opens the links of a data folder. Together they may take bytesMax bytes.
@@ -81,7 +83,9 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 		return nil, err
 	}
 
-	s := &Store{files: files, removedDir: removedDir, bytesMax: bytesMax, creatorBytesMax: bytesMax / 10, byID: map[string]*link{}}
+	s := &Store{
+		files: files, removedDir: removedDir, log: log, bytesMax: bytesMax, creatorBytesMax: bytesMax / 10, byID: map[string]*link{},
+	}
 	for _, name := range names {
 		if l, ok := parseFileName(name); ok {
 			s.addToIndex(l)
@@ -89,6 +93,7 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 			log.Warn("ignoring a file whose name is not that of a short link", "file", filepath.Join(dir, "links", name))
 		}
 	}
+	s.deleteRemoved()
 	return s, nil
 }
 
@@ -104,7 +109,15 @@ func (s *Store) Put(_ context.Context, id string, content []byte, creator string
 	}
 
 	l := newLink(id, content, creator)
-	if s.diskBytes.Of(l.creator)+l.diskBytes > s.creatorBytesMax || s.diskBytes.Total()+l.diskBytes > s.bytesMax {
+	if s.exceededLimit(l) != "" {
+		s.deleteRemoved()
+	}
+	if exceeded := s.exceededLimit(l); exceeded != "" {
+		if s.loggedLimit != exceeded {
+			s.log.Warn("new short links are refused, because "+exceeded+" is full; remove links, or raise -link-space",
+				"usedBytes", s.diskBytes.Total(), "maxBytes", s.bytesMax)
+		}
+		s.loggedLimit = exceeded
 		return links.ErrFull
 	}
 
@@ -112,7 +125,29 @@ func (s *Store) Put(_ context.Context, id string, content []byte, creator string
 		return err
 	}
 	s.addToIndex(l)
+	s.loggedLimit = ""
 	return nil
+}
+
+// exceededLimit names the space that has no room for a new link, or returns "".
+func (s *Store) exceededLimit(l *link) string {
+	switch {
+	case s.diskBytes.Total()+l.diskBytes > s.bytesMax:
+		return "the store"
+	case s.diskBytes.Of(l.creator)+l.diskBytes > s.creatorBytesMax:
+		return "a client's tenth of the store"
+	}
+	return ""
+}
+
+// deleteRemoved deletes the links that the operator has removed. What fails is tried again when space is short.
+func (s *Store) deleteRemoved() {
+	removed, _ := os.ReadDir(s.removedDir)
+	for _, file := range removed {
+		if l := s.byID[file.Name()]; l != nil {
+			_ = s.delete(l)
+		}
+	}
 }
 
 // delete removes a link from the disk and from the index.

@@ -215,3 +215,32 @@ func TestAFailingFolderLosesNothing(t *testing.T) {
 		s.has(true, "a")
 	}
 }
+
+func TestARemovalMakesRoomWithoutAVisitor(t *testing.T) {
+	dir := t.TempDir()
+	remove := func(id string) {
+		if err := os.WriteFile(filepath.Join(dir, "removed", id), nil, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s := open(t, dir, 2)
+	var logged strings.Builder
+	s.log = slog.New(slog.NewTextHandler(&logged, nil))
+	s.make("", "a", "b")
+
+	for range 3 {
+		if err := s.Put(t.Context(), "c", nil, ""); !errors.Is(err, links.ErrFull) {
+			t.Fatalf("a third link: %v", err)
+		}
+	}
+	if strings.Count(logged.String(), "the store is full") != 1 {
+		t.Errorf("want one line about the full store in the log:\n%s", &logged)
+	}
+
+	remove("a")
+	s.make("", "c")
+	remove("b")
+	if restarted := open(t, dir, 2); restarted.UsedBytes() != blockSize {
+		t.Errorf("after a restart, one link takes %d bytes", restarted.UsedBytes())
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"parley/server/links"
 )
@@ -45,7 +46,7 @@ func (s Store) Put(_ context.Context, id string, content []byte, _ string) error
 	stored, isExpiring, err := s.lookUp(id)
 	switch {
 	case errors.Is(err, links.ErrNotFound), isExpiring && stored == string(content):
-		if err = s.Namespace.Put(linkPrefix+id, string(content)); errors.Is(err, links.ErrFull) {
+		if err = s.write(id, string(content)); errors.Is(err, links.ErrFull) {
 			s.reportFailure("store a short link", err)
 		}
 		return err
@@ -60,11 +61,21 @@ func (s Store) Get(_ context.Context, id string) ([]byte, error) {
 	value, isExpiring, err := s.lookUp(id)
 	if isExpiring {
 		// If today's quota of writes is used up, the next Get tries again.
-		if err := s.Namespace.Put(linkPrefix+id, value); err != nil {
+		if err := s.write(id, value); err != nil {
 			s.reportFailure("make a short link permanent", err)
 		}
 	}
 	return []byte(value), err
+}
+
+// write stores a link. KV refuses a write to a key that was written within the last second, with status 429. An ID is a hash of
+// its content, so somebody has then just stored the same link. Reading cannot confirm that, because KV caches a key's absence.
+func (s Store) write(id, content string) error {
+	err := s.Namespace.Put(linkPrefix+id, content)
+	if err != nil && !errors.Is(err, links.ErrFull) && strings.Contains(err.Error(), "429 Too Many Requests") {
+		return nil
+	}
+	return err
 }
 
 func (s Store) reportFailure(action string, err error) {

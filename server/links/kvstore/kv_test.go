@@ -107,3 +107,13 @@ func TestFailures(t *testing.T) {
 		t.Errorf("a read failed: %v", err)
 	}
 }
+
+// The second of two visitors finds no link yet, and the first one's write then comes just before theirs.
+func TestTwoVisitorsShareOneRunAtOnce(t *testing.T) {
+	for refusal, isStored := range map[string]bool{"KV PUT failed: 429 Too Many Requests": true, "KV PUT failed: 500 Internal Server Error": false} {
+		s := Store{Namespace: &memory{put: errors.New(refusal)}}
+		if err := s.Put(t.Context(), "one", []byte("a"), ""); (err == nil) != isStored {
+			t.Errorf("after %q, Put says %v", refusal, err)
+		}
+	}
+}
