@@ -27,15 +27,16 @@ import (
 // generator is the package that builds the site.
 const generator = "./internal/build/site"
 
-// workPrefix begins the name of the folder of a build that is running, or was killed.
-const workPrefix = "work-"
+// A build has two folders: work-N for intermediate files, and work-N.site for the site. Its last step creates the empty
+// file work-N.site.complete. It renames no folder, because virus scanners on Windows make that fail.
+const workPrefix, siteSuffix, completeSuffix = "work-", ".site", ".complete"
 
 // Site returns the site of a module, and builds it below cacheDir unless it is there. It reports its progress to out. An
 // error says what to do.
 func Site(ctx context.Context, module debug.Module, cacheDir string, out io.Writer) (*site.Site, error) {
 	// The hash tells forks apart, which may have the same tags.
 	home := filepath.Join(cacheDir, fmt.Sprintf("%s-%.4x", module.Version, sha256.Sum256([]byte(module.Sum))))
-	b := &builder{module: module, home: home, siteDir: filepath.Join(home, "site"), out: out}
+	b := &builder{module: module, home: home, out: out}
 	if s, err := b.readSite(); !errors.Is(err, site.ErrNotBuilt) {
 		return s, err
 	}
@@ -63,14 +64,19 @@ func Site(ctx context.Context, module debug.Module, cacheDir string, out io.Writ
 
 // builder builds the site of one version.
 type builder struct {
-	module  debug.Module
-	home    string // the version's folder in the cache
-	siteDir string // it appears only when the site is complete
-	out     io.Writer
+	module   debug.Module
+	home     string   // the version's folder in the cache
+	settings []string // GOFLAGS and GOTOOLCHAIN, as environment variables
+	out      io.Writer
 }
 
 func (b *builder) readSite() (*site.Site, error) {
-	s, err := site.New(os.DirFS(b.siteDir))
+	markers, _ := fs.Glob(os.DirFS(b.home), workPrefix+"*"+completeSuffix) // the pattern is valid
+	if len(markers) == 0 {
+		return nil, site.ErrNotBuilt
+	}
+
+	s, err := site.New(os.DirFS(filepath.Join(b.home, strings.TrimSuffix(markers[0], completeSuffix))))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, site.ErrNotBuilt
 	}
@@ -96,7 +102,7 @@ func (b *builder) lock(ctx context.Context) (*flock.Flock, error) {
 	return lock, err
 }
 
-// build builds the site in a folder of its own, and moves it into place.
+// build builds the site in a folder of its own, and marks it as complete.
 func (b *builder) build(ctx context.Context) error {
 	fmt.Fprintf(b.out, "Building the site of Parley %s in %s.\nThis happens only once, and takes up to about five minutes.\n",
 		b.module.Version, b.home)
@@ -115,13 +121,21 @@ func (b *builder) build(ctx context.Context) error {
 	}
 	defer os.RemoveAll(work)
 
+	// Otherwise the go command would use, and change, a module around the cache folder.
+	if err := os.WriteFile(filepath.Join(work, "go.mod"), []byte("module work\n"), 0o644); err != nil {
+		return err
+	}
+	if err := b.readSettings(ctx, work); err != nil {
+		return fmt.Errorf("cannot read the settings of Go: %w; check that `go env` works", err)
+	}
+
 	source, err := b.download(ctx, work)
 	if err != nil {
 		return fmt.Errorf("cannot get the sources of the site: %w; %s", err, networkAdvice)
 	}
 
 	// With go run, an interruption would not reach the generator. Windows needs the extension, and others ignore it.
-	program, built := filepath.Join(work, "generator.exe"), filepath.Join(work, "site")
+	program, built := filepath.Join(work, "generator.exe"), work+siteSuffix
 	fmt.Fprintln(b.out, "Compiling the site generator")
 	err = b.command(ctx, source, "go", "build", "-buildvcs=false", "-o", program, generator).Run()
 	if err == nil {
@@ -131,7 +145,7 @@ func (b *builder) build(ctx context.Context) error {
 		return fmt.Errorf("cannot build the site: %w; if a download has failed, %s", err, networkAdvice)
 	}
 
-	if err := errors.Join(os.RemoveAll(b.siteDir), os.Rename(built, b.siteDir)); err != nil {
+	if err := os.WriteFile(built+completeSuffix, nil, 0o644); err != nil {
 		return err
 	}
 	fmt.Fprintf(b.out, "Built the site in %v.\n", time.Since(start).Round(time.Second))
@@ -142,11 +156,6 @@ const networkAdvice = "check your network and GOPROXY and try again, or use the 
 
 // download returns the folder of the module's sources in Go's module cache, which is read-only.
 func (b *builder) download(ctx context.Context, work string) (string, error) {
-	// Otherwise the go command would use, and change, a module around the cache folder.
-	if err := os.WriteFile(filepath.Join(work, "go.mod"), []byte("module work\n"), 0o644); err != nil {
-		return "", err
-	}
-
 	var reply bytes.Buffer
 	cmd := b.command(ctx, work, "go", "mod", "download", "-json", b.module.Path+"@"+b.module.Version)
 	cmd.Stdout = &reply
@@ -170,8 +179,8 @@ func (b *builder) download(ctx context.Context, work string) (string, error) {
 func (b *builder) command(ctx context.Context, dir, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(),
-		"GOWORK=off", "GO111MODULE=on", "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=readonly", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
+	cmd.Env = append(cmd.Environ(), "GOWORK=off", "GO111MODULE=on", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
+	cmd.Env = append(cmd.Env, b.settings...)
 	cmd.Stdout, cmd.Stderr = b.out, b.out
 	cmd.WaitDelay = time.Second // after an interruption, its own children may keep its output open
 	return cmd

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"sync"
@@ -25,6 +26,7 @@ import ("os"; "time")
 
 func main() {
 	out := os.Args[2]
+	println("out", out, "with", os.Getenv("GOFLAGS"), "and", os.Getenv("GOTOOLCHAIN"))
 	os.Mkdir(out, 0o755)
 	os.WriteFile(out+"/index.html", []byte("half"), 0o644)
 	if os.Getenv("HANG") != "" {
@@ -118,6 +120,70 @@ func TestTheSiteIsBuiltOnce(t *testing.T) {
 	}
 }
 
+func TestTheBuildUsesTheProgramsGoAndTheUsersFlags(t *testing.T) {
+	module := publish(t)
+	if !goRelease.MatchString(runtime.Version()) {
+		t.Skip("this Go is not a release")
+	}
+
+	// This is the file that `go env -w` writes.
+	flags, file := os.Getenv("GOFLAGS")+" -tags=mine", filepath.Join(t.TempDir(), "env")
+	mustWrite(t, file, []byte("GOFLAGS="+flags+"\nGOTOOLCHAIN=auto\n"))
+	t.Setenv("GOENV", file)
+	t.Setenv("GOFLAGS", "")
+	t.Setenv("GOTOOLCHAIN", "")
+
+	said := mustOpen(t, module, t.TempDir())
+	for _, want := range []string{"-tags=mine -mod=readonly", "and " + goRelease.FindStringSubmatch(runtime.Version())[1]} {
+		if !strings.Contains(said, want) {
+			t.Errorf("want %q in %q", want, said)
+		}
+	}
+}
+
+func TestToolchain(t *testing.T) {
+	bin := t.TempDir()
+	for _, name := range []string{"go1.26.5", "go1.26.5.exe"} {
+		if err := os.WriteFile(filepath.Join(bin, name), nil, 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", bin)
+
+	for _, c := range []struct{ version, setting, want string }{
+		{"go1.26.12", "auto", "go1.26.12"},
+		{"go1.27rc1", "go1.25.5+auto", "go1.27rc1"},
+		{"go1.26.12 X:jsonv2", "auto", "go1.26.12"},
+		{"go1.26.12-X:jsonv2", "auto", "go1.26.12"},
+		{"go1.27-devel_abcdef Mon Jan 4", "auto", "auto"},
+		{"devel go1.27-abcdef", "auto", "auto"},
+		{"go1.26.12-vendor", "auto", "auto"},
+		{"go1.26.12", "local", "local"},
+		{"go1.26.12", "path", "path"},
+		{"go1.26.5", "path", "go1.26.5+path"},
+		{"go1.26.5", "local+path", "go1.26.5+path"},
+	} {
+		if got := toolchain(c.version, c.setting); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestTheSiteStaysWhereItWasWritten(t *testing.T) {
+	module, cache := publish(t), t.TempDir()
+	_, rest, _ := strings.Cut(mustOpen(t, module, cache), "\nout ")
+	folder, _, _ := strings.Cut(rest, " with ")
+	if _, err := os.Stat(filepath.Join(folder, "index.html")); err != nil {
+		t.Fatal(err)
+	}
+
+	// Without its folder, the marker means nothing.
+	if err := os.RemoveAll(folder); err != nil {
+		t.Fatal(err)
+	}
+	mustOpen(t, module, cache)
+}
+
 // interrupter cancels a build when the generator is halfway.
 type interrupter struct{ cancel func() }
 
@@ -138,8 +204,8 @@ func TestAnInterruptedBuildLeavesNoSite(t *testing.T) {
 	}
 
 	homes, _ := os.ReadDir(cache)
-	leftover := filepath.Join(cache, homes[0].Name(), workPrefix+"killed")
-	mustWrite(t, filepath.Join(leftover, "site", "index.html"), []byte("half"))
+	leftover := filepath.Join(cache, homes[0].Name(), workPrefix+"killed"+siteSuffix)
+	mustWrite(t, filepath.Join(leftover, "index.html"), []byte("half"))
 	t.Setenv("HANG", "")
 	mustOpen(t, module, cache)
 	if _, err := os.Stat(leftover); err == nil {
