@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -19,8 +20,6 @@ import (
 	"parley/internal/stray"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
-	"parley/server/site"
-	"parley/server/site/dist"
 	"parley/server/site/sitegen"
 	"parley/web/render/export/snippet"
 )
@@ -260,16 +259,16 @@ func (o *checkOptions) newChecker(ctx context.Context, transcript io.Writer) *ar
 	return c
 }
 
-// checkLessonExists returns an error unless the site has a lesson. Only this check needs the site, which may have to be built.
+// otherLearnPages are the pages whose addresses look like those of lessons. An article may embed them too.
+var otherLearnPages = []string{"index", "zh", "glossary", "raft-and-paxos", "systems", "topics", "write-it-in-go"}
+
+// checkLessonExists returns an error unless Parley has a lesson. It does not ask the site, which may have to be built first.
 func checkLessonExists(name string) error {
-	pages, err := dist.Site()
-	switch {
-	case errors.Is(err, site.ErrNotBuilt):
-		return nil
-	case err == nil && pages.File("learn/"+name+".html") == nil:
+	_, err := fs.Stat(content.Files, "lessons/"+name+"/lesson.txt")
+	if err != nil && !slices.Contains(otherLearnPages, name) {
 		return fmt.Errorf("unknown lesson %q", name)
 	}
-	return err
+	return nil
 }
 
 // writePosters writes the pictures of a figure, as SVG and as PNG.

@@ -117,7 +117,7 @@ func TestHelp(t *testing.T) {
 	if r := parley("", "version"); r.status != 0 || !strings.HasPrefix(r.stdout, "parley, ") || !strings.Contains(r.stdout, "go1.") {
 		t.Errorf("parley version: %v", r)
 	}
-	if r := parley("", "licenses"); r.status != 0 && !strings.Contains(r.stderr, "not built") || r.status == 0 && !strings.Contains(r.stdout, "\ngithub.com/coder/websocket v") {
+	if r := parley("", "licenses"); r.status != 0 || !strings.Contains(r.stdout, "\ngithub.com/coder/websocket v") {
 		t.Errorf("parley licenses: %v", r)
 	}
 }

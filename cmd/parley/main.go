@@ -15,7 +15,7 @@ import (
 	"syscall"
 
 	"parley/consensus/catalog"
-	"parley/server/site/dist"
+	"parley/web"
 )
 
 // Exit statuses.
@@ -82,10 +82,7 @@ func reportError(stderr io.Writer, name string, err error) int {
 
 // licensesCommand prints the licenses of Parley and of everything that it contains.
 func licensesCommand(_ context.Context, c *invocation) error {
-	text, err := dist.ReadFile("licenses.txt")
-	if err == nil {
-		_, err = c.stdout.Write(text)
-	}
+	_, err := io.WriteString(c.stdout, web.Licenses)
 	return err
 }
 
