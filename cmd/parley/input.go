@@ -24,6 +24,7 @@ var (
 // text, the error wraps a *scriptError.
 func (inv *invocation) readFile(ctx context.Context, name string) (displayName, text string, err error) {
 	var input io.Reader = interruptibleReader{ctx, inv.stdin}
+	size := textfile.SizeOf(inv.stdin)
 	displayName = "standard input"
 	if name != "-" {
 		f, err := os.Open(name)
@@ -31,7 +32,7 @@ func (inv *invocation) readFile(ctx context.Context, name string) (displayName, 
 			return name, "", err
 		}
 		defer f.Close()
-		displayName, input = name, f
+		displayName, input, size = name, f, textfile.SizeOf(f)
 	}
 
 	beginning, err := io.ReadAll(io.LimitReader(input, article.BeginningSize))
@@ -43,7 +44,7 @@ func (inv *invocation) readFile(ctx context.Context, name string) (displayName, 
 		whole = io.MultiReader(whole, input)
 	}
 
-	text, err = textfile.Read(whole, kindOfFile(beginning))
+	text, err = textfile.ReadSized(whole, size, kindOfFile(beginning))
 	if errors.Is(err, textfile.ErrTooLarge) || errors.Is(err, textfile.ErrNotText) {
 		err = wrongInput(&scriptError{displayName, err})
 	}

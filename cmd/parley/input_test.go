@@ -82,9 +82,6 @@ func TestFilesAsEditorsSaveThem(t *testing.T) {
 
 func TestALargeFileIsRefusedWithItsLimit(t *testing.T) {
 	for name, s := range samples(t) {
-		if name == "journal" { // reading up to its limit takes seconds
-			continue
-		}
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			writeFiles(t, ".", s.others)

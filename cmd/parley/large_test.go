@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -64,4 +66,41 @@ func TestALargeRunEndsEverywhereAtTheSameEvent(t *testing.T) {
 		!strings.HasSuffix(r.stdout, end) || !strings.Contains(r.stderr, "its messages and disks exceed 64 MiB") {
 		t.Errorf("on the command line it ends with %s%s, in the page with %s", r.stdout[max(0, len(r.stdout)-100):], r.stderr, end)
 	}
+}
+
+func TestAFileAboveItsLimitIsRefusedUnread(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, c := range []struct {
+		command, file, beginning string
+		limitMiB                 int64
+	}{
+		{"link", "run.json", "{", 128},
+		{"link", "figure.html", "<!doctype html>", 16},
+		{"check", "post.html", "<p>", 16},
+		{"check", "post.md", "# Title", 2},
+	} {
+		writeFiles(t, ".", map[string]string{c.file: c.beginning})
+		if err := os.Truncate(c.file, c.limitMiB<<20+1); err != nil {
+			t.Fatal(err)
+		}
+
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		r := parley("", c.command, c.file)
+		runtime.ReadMemStats(&after)
+
+		if r.status == statusOK || !strings.Contains(r.stdout+r.stderr, fmt.Sprintf(" is %d MiB", c.limitMiB)) {
+			t.Errorf("%s: %.300v", c.file, r)
+		}
+		if taken := int64(after.TotalAlloc - before.TotalAlloc); taken > c.limitMiB<<20 {
+			t.Errorf("refusing %s takes %d MiB", c.file, taken>>20)
+		}
+	}
+}
+
+func TestAScriptAtItsLimitNeedsNoFinalLineEnd(t *testing.T) {
+	const lines = "nodes 3\nfor 1s\n"
+	script := lines + strings.Repeat("#", scenario.TextMax-len(lines))
+	parley(script, "run", "-").mustMatch(t, statusOK, "0 violations")
+	parley(script+"#", "run", "-").mustMatch(t, statusUsage, "the script is 1048577 bytes")
 }

@@ -81,8 +81,8 @@ func TestExtendedFilesAsPeopleSaveThem(t *testing.T) {
 	}
 	dropLarge("large.txt", script("large"), "2 << 20")
 	p.WaitText("#notices", "large.txt could not be opened: it is larger than 2 MiB")
-	dropLarge("large.html", "<!doctype html>", "64 << 20")
-	p.WaitText("#notices", "large.html could not be opened: it is larger than 64 MiB")
+	dropLarge("large.html", "<!doctype html>", "16 << 20")
+	p.WaitText("#notices", "large.html could not be opened: it is larger than 16 MiB")
 	dropLarge("large.jsonl", `{"kind":"begin"}`, "2 << 20")
 	p.WaitText("#notices", "parley link")
 

@@ -3,9 +3,12 @@
 package textfile
 
 import (
+	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 	"unicode/utf8"
 
@@ -37,9 +40,44 @@ func Read(r io.Reader, kind Kind) (string, error) {
 	case err != nil:
 		return text, err
 	case len(text) > kind.BytesMax:
-		return text, fmt.Errorf("%w: the limit for %s is %g MiB", ErrTooLarge, kind.Name, float64(kind.BytesMax)/(1<<20))
+		return text, kind.tooLargeError()
 	case !utf8.ValidString(text) || strings.Contains(text, "\x00"): // UTF-16 without its mark can be valid UTF-8
 		return text, ErrNotText
 	}
 	return text, nil
+}
+
+// ReadSized is like Read, for an input of size bytes, or of -1 if that is unknown. It refuses an input that is too long for
+// its encoding after a look at the byte order mark, and then returns no text.
+func ReadSized(r io.Reader, size int64, kind Kind) (string, error) {
+	limit := int64(kind.BytesMax)
+	if size <= limit {
+		return Read(r, kind)
+	}
+
+	buffered := bufio.NewReader(r)
+	switch mark, _ := buffered.Peek(3); {
+	case string(mark) == "\ufeff":
+		limit += 3
+	case bytes.HasPrefix(mark, []byte("\xff\xfe")), bytes.HasPrefix(mark, []byte("\xfe\xff")):
+		limit = 2 + 2*limit // UTF-16 takes at most twice the space of UTF-8
+	}
+	if size > limit {
+		return "", kind.tooLargeError()
+	}
+	return Read(buffered, kind)
+}
+
+// SizeOf returns the size of r in bytes if it is a regular file, and otherwise -1.
+func SizeOf(r io.Reader) int64 {
+	if f, ok := r.(fs.File); ok {
+		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
+			return info.Size()
+		}
+	}
+	return -1
+}
+
+func (k Kind) tooLargeError() error {
+	return fmt.Errorf("%w: the limit for %s is %g MiB", ErrTooLarge, k.Name, float64(k.BytesMax)/(1<<20))
 }

@@ -41,3 +41,17 @@ func TestALargeFileIsNotReadWhole(t *testing.T) {
 		t.Errorf("%v, with %d bytes unread", err, file.Len())
 	}
 }
+
+func TestTheSizeOfAFileAllowsForItsEncoding(t *testing.T) {
+	for mark, letter := range map[string]string{"": "a", "\ufeff": "a", "\xff\xfe": "a\x00", "\xfe\xff": "\x00a"} {
+		file := mark + strings.Repeat(letter, small.BytesMax)
+		if got, err := ReadSized(strings.NewReader(file), int64(len(file)), small); got != "aaaaaa" || err != nil {
+			t.Errorf("%q: got %q, %v", file, got, err)
+		}
+
+		file += letter
+		if got, err := ReadSized(strings.NewReader(file), int64(len(file)), small); got != "" || !errors.Is(err, ErrTooLarge) {
+			t.Errorf("%q: got %q, %v", file, got, err)
+		}
+	}
+}

@@ -130,7 +130,7 @@ func (a *Address) Resolve(ctx context.Context) (string, error) {
 	if a.Site == "" {
 		return "", fmt.Errorf("short link /s/%s has no host: prefix it with https:// and the site's name", a.ID)
 	}
-	got, err := fetch(ctx, a.Site+"/s/"+url.PathEscape(a.ID)+".json", replyFile)
+	got, err := fetch(ctx, a.Site+"/s/"+url.PathEscape(a.ID)+".json", func(string) textfile.Kind { return replyFile })
 	if err != nil {
 		return "", fmt.Errorf("look up the short link: %w", err)
 	}

@@ -65,7 +65,7 @@ func LoadExported(file string) (e Exported, ok bool) {
 	}
 	defer f.Close()
 
-	text, err := textfile.Read(f, PageFile)
+	text, err := textfile.ReadSized(f, textfile.SizeOf(f), PageFile)
 	if err != nil {
 		return e, false
 	}

@@ -16,8 +16,19 @@ import (
 	"parley/internal/textfile"
 )
 
-// PageFile is an article, an exported page or its program. A single page has about 6 MB.
-var PageFile = textfile.Kind{Name: "a page", BytesMax: 64 << 20}
+// PageFile is an article in HTML, an exported page or its program. A single page has about 6 MB. Checking a page that is
+// all figures takes about 45 times its size in memory.
+var PageFile = textfile.Kind{Name: "a page", BytesMax: 16 << 20}
+
+// markdownFile has a lower limit, because the syntax tree of dense Markdown takes about 300 times its size.
+var markdownFile = textfile.Kind{Name: "a Markdown page", BytesMax: 2 << 20}
+
+func kindOfPage(name string) textfile.Kind {
+	if isMarkdown(name) {
+		return markdownFile
+	}
+	return PageFile
+}
 
 // client has a timeout, because an author may have written a wrong address.
 var client = http.Client{Timeout: 30 * time.Second}
@@ -47,7 +58,7 @@ func Load(ctx context.Context, name string) (*Page, error) {
 // them with textfile.ErrNotText.
 func read(ctx context.Context, name string) (content []byte, finalName string, err error) {
 	if isWebAddress(name) {
-		got, err := fetch(ctx, name, PageFile)
+		got, err := fetch(ctx, name, kindOfPage)
 		if err != nil && !errors.Is(err, textfile.ErrNotText) {
 			return nil, "", err
 		}
@@ -62,7 +73,7 @@ func read(ctx context.Context, name string) (content []byte, finalName string, e
 		return nil, "", err
 	}
 	defer func() { _ = f.Close() }()
-	content, err = readText(f, name, PageFile)
+	content, err = readText(f, textfile.SizeOf(f), name, kindOfPage(name))
 	return content, name, err
 }
 
@@ -117,8 +128,8 @@ type download struct {
 	finalURL *url.URL // after redirects; relative links in the body start from here
 }
 
-// fetch sends a GET request. The body of a successful response must be text.
-func fetch(ctx context.Context, address string, kind textfile.Kind) (download, error) {
+// fetch sends a GET request. The body of a successful response must be text. kindOf gets the address after redirects.
+func fetch(ctx context.Context, address string, kindOf func(address string) textfile.Kind) (download, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return download{}, err
@@ -128,16 +139,16 @@ func fetch(ctx context.Context, address string, kind textfile.Kind) (download, e
 		return download{}, err
 	}
 	defer func() { _ = response.Body.Close() }()
-	body, err := readText(response.Body, address, kind)
+	body, err := readText(response.Body, response.ContentLength, address, kindOf(response.Request.URL.String()))
 	if response.StatusCode != http.StatusOK {
 		err = nil // the status says more
 	}
 	return download{body, response.StatusCode, response.Request.URL}, err
 }
 
-// readText is like textfile.Read. name is used in the error.
-func readText(r io.Reader, name string, kind textfile.Kind) ([]byte, error) {
-	text, err := textfile.Read(r, kind)
+// readText is like textfile.ReadSized. name is used in the error.
+func readText(r io.Reader, size int64, name string, kind textfile.Kind) ([]byte, error) {
+	text, err := textfile.ReadSized(r, size, kind)
 	if err != nil {
 		err = fmt.Errorf("%s: %w", name, err)
 	}

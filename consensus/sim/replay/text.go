@@ -99,7 +99,9 @@ func (t *textReader) readLines(text string) (string, error) {
 		}
 		script = append(script, '\n')
 	}
-	return string(script), nil
+
+	// A line end that the text lacks must not count against the limit of a script.
+	return string(script[:min(len(script), len(text))]), nil
 }
 
 // finishRecording returns the recording after all lines are read, or an error if it is too new, incomplete or invalid.

@@ -6,7 +6,7 @@ import {figureOf, isPage} from "./figurefile.js";
 // In bytes.
 const beginningSize = 64 << 10; // enough to tell the kind of a file, even after front matter
 const textMax = 2 << 20; // as frame.RecordingMax
-const pageMax = 64 << 20; // a single page has about 6 MB
+const pageMax = 16 << 20; // as article.PageFile; a single page has about 6 MB
 
 /**
  * readFile calls take once, with what readEngine says or with one of these:

@@ -46,8 +46,8 @@ const Version = 1
 
 // Bounds of a journal that is read.
 const (
-	// SizeMax is the largest size of a journal in bytes.
-	SizeMax = 512 << 20
+	// SizeMax is the largest size of a journal in bytes. Reading and replaying one of this size takes less than 1 GB.
+	SizeMax = 128 << 20
 	// LineMax is the largest size of a line in bytes. The first line may be longer, because it has
 	// the script.
 	LineMax = 256 << 10
