@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/texts"
@@ -106,7 +107,7 @@ func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 
 func TestTheLongestTitle(t *testing.T) {
 	s, _ := newShare()
-	longest := strings.Repeat("x", titleBytesMax)
+	longest := strings.Repeat("x", scenario.TitleMax)
 	s.SetTitle(longest, 0, true)
 	if s.Title != longest || s.TitleField.Problem != "" {
 		t.Errorf("the longest title is refused: %s", s.TitleField.Problem)
