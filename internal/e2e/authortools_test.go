@@ -34,7 +34,7 @@ func serveArticle(t *testing.T, files map[string]string) string {
 	return server.URL
 }
 
-// openEditor opens the figure editor with a scenario that has captions. The figure's id is "mine".
+// openEditor opens the figure editor with a scenario that has captions. The figure's id is "figure-mine".
 func openEditor(t *testing.T, s *Server) *Page {
 	t.Helper()
 	if _, err := os.Stat(nodeModules); err != nil {
@@ -50,12 +50,12 @@ func openEditor(t *testing.T, s *Server) *Page {
 		Eval[bool](p, `(document.querySelector("`+field+`").select(), true)`)
 		p.Type(field, "Mine {<\"&\t")
 	}
-	p.Wait(`document.querySelector("#draft-snippet").value.includes('id="mine"')`)
+	p.Wait(`document.querySelector("#draft-snippet").value.includes('id="figure-mine"')`)
 	return p
 }
 
 const posterFillsFigure = `((image) => image?.naturalWidth > 0 && image.width > 0 && ["x", "y", "width", "height"].every(
-	(side) => image.getBoundingClientRect()[side] === mine.getBoundingClientRect()[side]))(document.images[0])`
+	(side) => image.getBoundingClientRect()[side] === self["figure-mine"].getBoundingClientRect()[side]))(document.images[0])`
 
 func TestExtendedFigureInMDX(t *testing.T) {
 	tier.Extended.Require(t)
@@ -86,9 +86,9 @@ func TestExtendedFigureInMDX(t *testing.T) {
 		"article.js": hearFigures + string(bundle.OutputFiles[0].Contents),
 		"index.html": `<!doctype html><main></main><script async src="` + p.Server.URL + `/embed.js"></script><script src="article.js"></script>`,
 	}))
-	p.Wait(posterFillsFigure + ` && mine.style.colorScheme === "dark"`)
+	p.Wait(posterFillsFigure + ` && self["figure-mine"].style.colorScheme === "dark"`)
 	p.Click(`[data-parley-goto]:nth-of-type(3)`)
-	p.Wait(heard("mine", "marker") + `.at(-1)?.marker === 3`)
+	p.Wait(heard("figure-mine", "marker") + `.at(-1)?.marker === 3`)
 }
 
 // The figure comes from a static site, and has its poster in a file.
@@ -110,18 +110,18 @@ func TestExtendedFigureInRevealJS(t *testing.T) {
 		<script src="npm/reveal.js/dist/reveal.js"></script><script>Reveal.initialize();` + hearFigures + `</script>`
 	p.visit(serveArticle(t, files))
 	p.Wait(`Reveal.isReady() && ` + posterFillsFigure)
-	Eval[bool](p, `(mine.onclick = () => { window.whileLoading = getComputedStyle(mine.frame).visibility; }, true)`)
-	p.Click("#mine")
-	p.Wait(heard("mine", "ready") + `.length > 0`)
+	Eval[bool](p, `(self["figure-mine"].onclick = () => { window.whileLoading = getComputedStyle(self["figure-mine"].frame).visibility; }, true)`)
+	p.Click("#figure-mine")
+	p.Wait(heard("figure-mine", "ready") + `.length > 0`)
 	if got := Eval[string](p, `whileLoading`); got != "visible" {
 		t.Errorf("the loading iframe is %s, so on another site it gets no animation frames and cannot start", got)
 	}
-	Eval[bool](p, `(window.last = `+heard("mine", "ready")+`[0].markers, true)`)
-	p.send("mine", `{type: "seek", to: "m" + (last - 1)}`)
-	p.Wait(heard("mine", "marker") + `.at(-1)?.marker === last - 1`)
+	Eval[bool](p, `(window.last = `+heard("figure-mine", "ready")+`[0].markers, true)`)
+	p.send("figure-mine", `{type: "seek", to: "m" + (last - 1)}`)
+	p.Wait(heard("figure-mine", "marker") + `.at(-1)?.marker === last - 1`)
 	for _, slide := range []string{"0", "1", "2"} {
 		p.Press(kb.PageDown)
-		p.Wait(heard("mine", "marker") + `.at(-1).marker === last && Reveal.getIndices().h === ` + slide)
+		p.Wait(heard("figure-mine", "marker") + `.at(-1).marker === last && Reveal.getIndices().h === ` + slide)
 	}
 	p.Press(kb.ArrowLeft) // the figure passes on no arrow keys, so the deck must have the focus
 	p.Wait(`Reveal.getIndices().h === 1`)

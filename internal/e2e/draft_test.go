@@ -20,7 +20,7 @@ func TestExtendedFigureIsEditedAsAScript(t *testing.T) {
 	p.WaitFor("#draft-preview iframe.ready")
 	p.Type("#draft-title", "Twice\t")
 	p.Click(`[data-page="script"]`)
-	p.Wait(`document.querySelector("#script-text")?.value.startsWith("title Twice")`)
+	p.Wait(`document.querySelector("#script-text")?.value.startsWith("figure view=ring\ntitle Twice")`)
 	Eval[bool](p, `(document.getElementById("script-text").select(), true)`)
 	p.Type("#script-text", "nodes many")
 	p.Click("#script-run")
@@ -52,7 +52,7 @@ func TestExtendedAuthor(t *testing.T) {
 	p.Wait(`window.copied !== undefined`)
 	snippet := Eval[string](p, `copied`)
 	id, _, _ := strings.Cut(strings.TrimPrefix(snippet, `<parley-play id="`), `"`)
-	if !strings.HasPrefix(id, "twice") || !strings.Contains(snippet, id+`" src="`+p.Server.URL+`/s/`) || strings.Contains(snippet, " t=") {
+	if id != "figure-twice" || !strings.Contains(snippet, id+`" src="`+p.Server.URL+`/s/`) || strings.Contains(snippet, " t=") {
 		t.Fatalf("the article gets\n%s", snippet)
 	}
 	if strings.Contains(snippet, "logs") == showedLogs {
@@ -103,16 +103,17 @@ func TestExtendedArticleOnDisk(t *testing.T) {
 	p.Click("#draft")
 	p.WaitFor("#draft-preview iframe.ready")
 	p.Type("#draft-title", "Mine\t")
-	p.Wait(`document.querySelector("#draft-snippet").value.includes('id="mine"')`)
+	p.Wait(`document.querySelector("#draft-snippet").value.includes('id="figure-mine"')`)
+	p.Wait(`document.activeElement.id === "draft-name" && document.activeElement.value === "mine"`)
 	article := filepath.Join(t.TempDir(), "article.html")
 	if err := os.WriteFile(article, []byte(p.value("#draft-snippet")), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	p.visit("file://" + article)
-	p.Wait(`document.images[0].naturalWidth === 640 && document.getElementById("mine").shadowRoot !== null`)
+	p.Wait(`document.images[0].naturalWidth === 640 && document.getElementById("figure-mine").shadowRoot !== null`)
 	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
-	p.send("mine", `{type: "play"}`)
-	p.Wait(heard("mine", "time") + `.some((time) => time.playing)`)
+	p.send("figure-mine", `{type: "play"}`)
+	p.Wait(heard("figure-mine", "time") + `.some((time) => time.playing)`)
 }
 
 // The server stores no runs, as by default, so the main button copies the command.

@@ -73,10 +73,10 @@ func TestExtendedGoInstall(t *testing.T) {
 	t.Cleanup(func() { shell(t, home, environment, "go clean -modcache") }) // it is read-only
 	shell(t, home, environment, "go install "+installedModule+"/cmd/parley@latest")
 
-	if said := shell(t, home, environment, "./parley scenarios 2>&1 >/dev/null"); said != "" {
+	if said := shell(t, home, environment, "./parley licenses 2>&1 >/dev/null"); said != "" {
 		t.Errorf("a command that needs no site said %q", said)
 	}
-	if said := shell(t, home, environment, "./parley licenses 2>&1 >/dev/null"); !strings.Contains(said, "Built the site in") {
+	if said := shell(t, home, environment, "./parley export raft-minority -o figure.html 2>&1"); !strings.Contains(said, "Built the site in") {
 		t.Errorf("the first command that needs the site said %q", said)
 	}
 

@@ -77,10 +77,15 @@ async function isFit() {
 function show(isLatest) {
     const form = document.createElement("div");
     form.innerHTML = now.form; // package figureedit has escaped what people wrote
+    const focused = document.activeElement;
+    const isUntouched = focused.value === focused.defaultValue;
     mend(dialog.firstChild, form);
     for (const text of dialog.querySelectorAll("textarea, input[type=text]")) {
         if (text.readOnly || (isLatest && text !== document.activeElement)) {
             text.value = text.defaultValue;
+        } else if (isLatest && isUntouched && text.value !== text.defaultValue) {
+            text.value = text.defaultValue; // Tab has led from the title to the name, which follows it
+            text.select();
         }
     }
     preview(document.getElementById("draft-preview"));
