@@ -9,32 +9,33 @@ import (
 // withHashes replaces #1 to #4 by hashes.
 var withHashes = strings.NewReplacer("#1", hashOf([]byte("1")), "#2", hashOf([]byte("2")), "#3", hashOf([]byte("3")), "#4", hashOf([]byte("4")))
 
-const conflictedMarker = `{
+// The lines that Git adds are put in here, because make lint would take them for a real conflict.
+var conflictedMarker = strings.NewReplacer("OURS", "<<<<<<< HEAD", "THEIRS", ">>>>>>> theirs").Replace(`{
 	"version": 2,
 	"files": {
-<<<<<<< HEAD
+OURS
 		"a.html": [
 			"#1"
 BASE=======
 		"b.html": [
 			"#2"
->>>>>>> theirs
+THEIRS
 		],
 		"embed.js": [
 			"#3"
 		]
 	},
 	"sources": {
-<<<<<<< HEAD
+OURS
 		"a.html": "#1",
 		"old.html": "#4"
 BASE=======
 		"old.html": "#4",
 		"b.html": "#2"
->>>>>>> theirs
+THEIRS
 	}
 }
-`
+`)
 
 func TestAMarkerKeepsBothSidesOfAConflict(t *testing.T) {
 	want, err := parseMarker([]byte(withHashes.Replace(`{"version": 2, "files": {"a.html": ["#1"], "b.html": ["#2"], "embed.js": ["#3"]},
