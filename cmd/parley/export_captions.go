@@ -2,22 +2,9 @@ package main
 
 import (
 	"fmt"
-	"strings"
 
-	"parley/cmd/parley/article"
 	"parley/consensus/sim/scenario"
-	"parley/server/links"
 )
-
-// captionsOf returns the markers of a page's run. A lesson has none, and neither has a run that can't be read.
-func captionsOf(page article.Exported) []scenario.Marker {
-	if name, isScenario := strings.CutPrefix(page.Link, "s="); isScenario {
-		run, _ := links.FindScenario(name)
-		return run.Script.Markers
-	}
-	run, _ := links.Read("#" + page.Link)
-	return run.Script.Markers
-}
 
 // describeCaptionChanges returns a sentence, without a full stop, for each old caption that a link to its number or its
 // moment no longer finds.

@@ -62,7 +62,7 @@ func writeFigures(ctx context.Context, folder *outputFolder, figures []*namedFig
 			return nil, err
 		}
 		if old.Link != next.Link {
-			captionChanges[page] = describeCaptionChanges(captionsOf(old), captionsOf(next))
+			captionChanges[page] = describeCaptionChanges(old.Run().Script.Markers, next.Run().Script.Markers)
 		}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/net/html"
 
 	"parley/internal/textfile"
+	"parley/server/links"
 )
 
 // Exported is what a page from `parley export` says about its figure.
@@ -77,5 +78,27 @@ func (e Exported) Address() string { return "/embed?" + e.Look + "#" + e.Link }
 
 // IsSameFigure reports whether two pages show the same run or lesson, with the same look.
 func (e Exported) IsSameFigure(other Exported) bool {
-	return e.Link == other.Link && e.Look == other.Look
+	return e.Look == other.Look && isSameRun(e.Link, other.Link)
+}
+
+// Run returns the run of the page. It is empty for a lesson, and for a run that can't be read.
+func (e Exported) Run() (run links.Run) {
+	if name, isScenario := strings.CutPrefix(e.Link, "s="); isScenario {
+		run, _ = links.FindScenario(name)
+	} else {
+		run, _ = links.Read("#" + e.Link)
+	}
+	return run
+}
+
+// isSameRun reports whether the fragments of two links hold the same script, up to the same end. One run has many links:
+// each release of Go compresses it differently, a scenario also has a name, and a script's line "for" repeats the end.
+func isSameRun(link, otherLink string) bool {
+	if link == otherLink {
+		return true
+	}
+
+	a, b := Exported{Link: link}.Run(), Exported{Link: otherLink}.Run()
+	a.Script.Duration, b.Script.Duration = a.End, b.End
+	return a.Link != "" && b.Link != "" && a.Script.String() == b.Script.String()
 }

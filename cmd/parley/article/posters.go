@@ -31,9 +31,9 @@ func checkPosterFile(ctx context.Context, p *Page, figure *Mention, exported *Pa
 		return nil
 	}
 
+	linkOf := func(page *Page) string { return strings.TrimPrefix(page.recordingTag().RawAddress, "#") }
 	owner, err := Load(ctx, resolveReference(p.Name, ownerAddress))
-	isOtherRun := err == nil && owner.recordingTag() != nil && owner.recordingTag().RawAddress != exported.recordingTag().RawAddress
-	if !isOtherRun {
+	if err != nil || owner.recordingTag() == nil || isSameRun(linkOf(owner), linkOf(exported)) {
 		return nil
 	}
 	return fmt.Errorf("this figure plays %s, but shows the poster of %s; paste the figure's HTML again", figure.RawAddress, ownerAddress)
