@@ -20,7 +20,7 @@ var sources embed.FS
 // extraFiles has the contents of more files, by language and file name. These files cannot be in the folders, because Go
 // and Git would apply them to this repository.
 var extraFiles = map[string]map[string]string{
-	"go":   {"go.mod": "module raft\n\ngo 1.24\n", ".gitignore": "/raft.wasm\n"},
+	"go":   {"go.mod": "module raft\n\ngo 1.27\n", ".gitignore": "/raft.wasm\n"},
 	"rust": {".gitignore": "/target/\n"},
 }
 

@@ -187,7 +187,7 @@ func TestExtendedEngines(t *testing.T) {
 	}
 	t.Run("the committed Raft in Rust is its source", func(t *testing.T) {
 		if play(faultyRun(1), faultsEnd, rustRaft).Digest() != play(faultyRun(1), faultsEnd, load(t, example+"/raft.wasm")).Digest() {
-			t.Error("examples/raft-rust/raft.wasm is out of date: run make raft-rust")
+			t.Error("the source no longer behaves like examples/raft-rust/raft.wasm, which links name by its digest")
 		}
 	})
 	t.Run("finished engines form one cluster", func(t *testing.T) {

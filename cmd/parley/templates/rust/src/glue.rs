@@ -6,7 +6,7 @@ use std::cell::RefCell;
 
 mod import {
     #[link(wasm_import_module = "parley")]
-    extern "C" {
+    unsafe extern "C" {
         pub fn read(address: *mut u8);
         pub fn send(to: usize, kind: usize, term: usize, flags: usize, address: *const u8, size: usize);
         pub fn set_timer(timer: usize, microseconds: i32);
@@ -27,7 +27,7 @@ thread_local! {
     static RUNNING: RefCell<Option<(Node, Glue)>> = const { RefCell::new(None) };
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn parley_start(id: usize, nodes: usize, seed: u32, size: usize) {
     std::panic::set_hook(Box::new(|panic| print_line(&panic.to_string())));
     let mut glue = Glue { peers: peers_of(id, nodes), disk: Disk::default(), random: Random(u64::from(seed).into()) };
@@ -37,7 +37,7 @@ extern "C" fn parley_start(id: usize, nodes: usize, seed: u32, size: usize) {
     step(|_, _| {});
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn parley_message(from: usize, kind: usize, _term: usize, _flags: usize, size: usize) {
     match Message::decode(kind, &input_text(size)) {
         Some(message) => step(|node, glue| node.on_message(glue, from, message)),
@@ -45,12 +45,12 @@ extern "C" fn parley_message(from: usize, kind: usize, _term: usize, _flags: usi
     }
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn parley_timer(timer: usize) {
     step(|node, glue| node.on_timer(glue, timer));
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn parley_request(client: usize, number: usize, size: usize) {
     step(|node, glue| node.on_request(glue, Entry { term: 0, client, number, command: input_text(size) }));
 }
