@@ -1,30 +1,30 @@
 module parley
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/vugu/vugu/cmd/vugugen
 
 require (
 	git.sr.ht/~sbinet/gg v0.8.0
-	github.com/VictoriaMetrics/metrics v1.45.0
-	github.com/andybalholm/brotli v1.3.0
+	github.com/VictoriaMetrics/metrics v1.45.1
+	github.com/andybalholm/brotli v1.4.0
 	github.com/anishathalye/porcupine v1.3.1
-	github.com/chromedp/cdproto v0.162.1
-	github.com/chromedp/chromedp v0.24.8
-	github.com/coder/websocket v1.8.16
-	github.com/creack/pty v1.1.24
+	github.com/chromedp/cdproto v0.162.8
+	github.com/chromedp/chromedp v0.25.0
+	github.com/coder/websocket v1.8.17
+	github.com/creack/pty v1.1.25
 	github.com/evanw/esbuild v0.28.2
 	github.com/felixge/httpsnoop v1.1.0
 	github.com/gofrs/flock v0.13.2
-	github.com/klauspost/compress v1.21.0
+	github.com/klauspost/compress v1.21.1
 	github.com/schollz/progressbar/v3 v3.19.1
 	github.com/spf13/cobra v1.10.2
-	github.com/spf13/pflag v1.0.10
+	github.com/spf13/pflag v1.1.0
 	github.com/syumai/workers v0.33.0
 	github.com/tetratelabs/wazero v1.12.0
 	github.com/vugu/vjson v0.0.0-20200505061711-f9cbed27d3d9
 	github.com/vugu/vugu v0.4.0
-	github.com/yuin/goldmark v1.8.7
+	github.com/yuin/goldmark/v2 v2.2.1
 	go.uber.org/goleak v1.3.0
 	golang.org/x/image v0.49.0
 	golang.org/x/net v0.65.0

@@ -18,7 +18,7 @@ jobs:
     # Debian has the browsers as packages. Chromium needs more shared memory than containers have by default,
     # and --init reaps the processes that browsers leave behind.
     container:
-      image: golang:1.26-trixie
+      image: golang:1.27-trixie
       options: --shm-size=1g --init
     steps:
       - uses: actions/checkout@v5
@@ -27,6 +27,14 @@ jobs:
       # The container runs as root, but the runner's user owns the checkout. Git refuses to read such a
       # repository, and go build asks Git for the version.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - if: matrix.target == 'test-extended'
+        run: |
+          .ci/need rustup rustup "to test plugins written in Rust"
+          rustup toolchain install 1.100 --profile minimal --target wasm32-unknown-unknown --no-self-update
+          rustup default 1.100
       # A saved cache never changes, so the week in its key keeps it from falling far behind the code.
       - id: go
         run: |

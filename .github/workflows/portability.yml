@@ -20,11 +20,14 @@ jobs:
     timeout-minutes: 30
     # check.yml explains the container and the Git setting.
     container:
-      image: golang:1.26-trixie
+      image: golang:1.27-trixie
       options: --shm-size=1g --init
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: .ci/run ${{ matrix.target }}

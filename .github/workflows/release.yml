@@ -24,7 +24,7 @@ jobs:
           grep -q . "$RUNNER_TEMP/notes.md" || { echo "CHANGELOG.md needs a section '## $GITHUB_REF_NAME'"; exit 1; }
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           check-latest: true
           cache: false
       - run: make release site

@@ -618,3 +618,13 @@ at 22s request c2 via n1: get x
 		}
 	}
 }
+
+func TestHelpListsSwitchesWithoutValues(t *testing.T) {
+	for _, args := range [][]string{{"help"}, {"help", "export"}, {"export", "-h"}, {"completion", "bash", "-h"}} {
+		r := parley("", args...)
+		r.mustMatch(t, statusOK, "-h, --help +help for")
+		if strings.Contains(r.stdout, "[=true") {
+			t.Errorf("%v:\n%s", args, r.stdout)
+		}
+	}
+}

@@ -136,6 +136,7 @@ func execute(ctx context.Context, args []string, stdin io.Reader, stdout, stderr
 		return root.Name(), complete(root, args)
 	}
 	root.InitDefaultCompletionCmd()
+	listSwitchesPlainly(root)
 	args = normalizeArgs(root, args)
 	// Cobra would answer an unknown shell in "parley completion SHELL" with the help, and status 0.
 	if c, rest, _ := root.Find(args); c.HasSubCommands() && len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {

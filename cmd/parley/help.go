@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"parley/consensus/catalog"
 	"parley/consensus/sim/trace/journal"
@@ -34,6 +35,20 @@ func addHelp(root *cobra.Command) {
 			return unknownCommand(root, args[0])
 		}
 		return nil
+	}
+}
+
+// listSwitchesPlainly keeps pflag from listing each switch of a command and its subcommands as --name[=true|false].
+// It recognizes switches by an extra method of their values, which parsing does not need and the wrapper hides.
+func listSwitchesPlainly(c *cobra.Command) {
+	c.InitDefaultHelpFlag()
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Value.Type() == "bool" {
+			f.Value = struct{ pflag.Value }{f.Value}
+		}
+	})
+	for _, sub := range c.Commands() {
+		listSwitchesPlainly(sub)
 	}
 }
 

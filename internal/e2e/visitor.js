@@ -51,7 +51,7 @@ async (seed, frames) => {
 
     // hit returns the innermost element at a point of the window.
     const hit = (x, y) => {
-        for (let root = document, e = null; ; ) {
+        for (let root = document, e = null; ;) {
             const inner = root.elementFromPoint(x, y);
             if (!inner || inner === e) {
                 return e;

@@ -4,15 +4,15 @@
 //   node local.mjs [--address HOST:PORT] [--data FOLDER] [--until-eof]
 //
 // With --until-eof it stops when its input ends, so it ends with the program that started it.
-import {readFileSync, writeFileSync} from "node:fs";
+import {globSync, readFileSync, writeFileSync} from "node:fs";
 import {createRequire} from "node:module";
-import {dirname, join, resolve} from "node:path";
+import {dirname, extname, join, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {parseArgs} from "node:util";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const require = createRequire(import.meta.url);
-const {Miniflare, Log, LogLevel} = createRequire(require.resolve("wrangler"))("miniflare");
+const {Miniflare, Log, LogLevel, convertV4MiniflareOptions} = createRequire(require.resolve("wrangler"))("miniflare");
 
 const {values: flags} = parseArgs({
     options: {
@@ -39,18 +39,23 @@ function readSettings() {
     return options;
 }
 
-const server = new Miniflare({
-    ...workerOptions,
-    modulesRoot: here,
-    scriptPath: join(here, "worker.mjs"),
-    modules: true,
-    modulesRules: [{type: "ESModule", include: ["**/*.js", "**/*.mjs"]}, ...workerOptions.modulesRules],
-    host: flags.address.slice(0, colon),
-    port: Number(flags.address.slice(colon + 1)),
-    defaultPersistRoot: resolve(flags.data),
-    cf: false,
-    log: new Log(LogLevel.WARN),
-});
+// Miniflare follows no imports, so it gets every module. The first is the entry.
+const moduleTypes = {".mjs": "ESModule", ".js": "ESModule", ".wasm": "CompiledWasm", ".html": "Text"};
+const files = new Set(["worker.mjs", ...globSync("{.,api}/*.{mjs,js,wasm,html}", {cwd: here, exclude: ["local.mjs"]})]);
+
+const server = new Miniflare(
+    convertV4MiniflareOptions({
+        ...workerOptions,
+        modulesRoot: here,
+        modules: [...files].map((file) => ({type: moduleTypes[extname(file)], path: join(here, file)})),
+        modulesRules: undefined,
+        host: flags.address.slice(0, colon),
+        port: Number(flags.address.slice(colon + 1)),
+        resourcePersistencePath: resolve(flags.data),
+        cf: false,
+        log: new Log(LogLevel.WARN),
+    }),
+);
 
 async function stop() {
     await server.dispose();

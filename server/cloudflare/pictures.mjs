@@ -27,7 +27,7 @@ export function cachePicture(request, {status, headers}, bytes) {
     const entryBytes = bytes.byteLength + request.url.length + 2048; // the rest is for its headers
     drop(request.url);
     pictures.set(request.url, {bytes: bytes.slice(0), headers: [...headers], until: Date.now() + keepMs, entryBytes});
-    for (totalBytes += entryBytes; totalBytes > bytesMax; ) drop(pictures.keys().next().value);
+    for (totalBytes += entryBytes; totalBytes > bytesMax;) drop(pictures.keys().next().value);
 }
 
 function drop(url) {

@@ -312,7 +312,7 @@ export class Room extends DurableObject {
         const checksAll = !source || Date.now() >= this.#pollAt;
         if (checksAll) this.#pollAt = Infinity;
         const touched = new Set(checksAll ? this.#sockets.keys() : source.deserializeAttachment()?.slice(0, 1));
-        for (let more = true; more; ) {
+        for (let more = true; more;) {
             if (go.call("prepareSending", handle)) this.#store(go.bytes());
             more = this.#sendOuts(touched);
             if (this.#checkQueues(touched)) more = true;

@@ -1,5 +1,5 @@
 # docker build -t parley -f server/deploy/Dockerfile .
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /parley
 COPY . .
 RUN make need-font build RELEASE=1 && mkdir /data

@@ -22,8 +22,8 @@ import (
 func TestParseAddress(t *testing.T) {
 	const code = "1abcdefghijklmnopqrstuvwxyz"
 	for text, want := range map[string]Address{
-		"https://parley.example/s/abcdefghijk?t=m3":         {Site: "https://parley.example", ID: "abcdefghijk"},
-		"https://parley.example/s/abcdefghijk.svg?t=m3":     {Site: "https://parley.example", ID: "abcdefghijk"},
+		"https://parley.example/s/abcdefghijk?t=m3":     {Site: "https://parley.example", ID: "abcdefghijk"},
+		"https://parley.example/s/abcdefghijk.svg?t=m3": {Site: "https://parley.example", ID: "abcdefghijk"},
 		"/s/raft-figure-8":                                  {ID: "raft-figure-8"},
 		"/s/raft-figure-8#results":                          {ID: "raft-figure-8"},
 		"http://localhost:8080/embed?s=raft-figure-8&t=m3":  {Site: "http://localhost:8080", ID: "raft-figure-8"},

@@ -5,11 +5,10 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/text"
-	"github.com/yuin/goldmark/util"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/text"
 )
 
 // jsxTag matches the start of a tag with an attribute such as style={{margin: 0}}. It is plain text in CommonMark, but
@@ -19,20 +18,15 @@ var jsxTag = regexp.MustCompile(`^<[\w-]+\s[^<>]*=\{`)
 // addMarkdown records the runs in the links, images and HTML of a Markdown page. Code is skipped.
 func (p *Page) addMarkdown(source []byte) {
 	lineAt := lineFinder(source)
-	addLink := func(n ast.Node, address []byte) {
-		address = util.ResolveEntityNames(util.ResolveNumericReferences(util.UnescapePunctuations(address)))
-		p.addMention(Mention{Line: lineAt(n.Pos()), Element: "a", RawAddress: string(address)})
+	addLink := func(n ast.Node, address text.SingleLineValue) {
+		p.addMention(Mention{Line: lineAt(n.Pos()), Element: "a", RawAddress: address.Value(source)})
 	}
 
 	// Rendering the page would lose its line numbers. Instead, disable every tag in a copy, and restore the real ones.
 	markup := bytes.ReplaceAll(source, []byte("<"), []byte(" "))
-	restore := func(lines *text.Segments) {
-		for _, s := range lines.Sliced(0, lines.Len()) {
-			copy(markup[s.Start:], source[s.Start:s.Stop])
-		}
-	}
+	restore := func(start, stop int) { copy(markup[start:], source[start:stop]) }
 
-	document := goldmark.New(goldmark.WithExtensions(extension.Footnote)).Parser().Parse(text.NewReader(source))
+	document := parser.New(parser.WithExtensions(extension.NewFootnoteParser())).Parse(source)
 	_ = ast.Walk(document, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
@@ -49,20 +43,22 @@ func (p *Page) addMarkdown(source []byte) {
 		case *ast.LinkReferenceDefinition:
 			addLink(n, n.Destination)
 		case *ast.AutoLink:
-			addLink(n, n.URL(source))
+			addLink(n, n.Destination)
 		case *ast.RawHTML:
-			restore(n.Segments)
-		case *ast.HTMLBlock:
-			if n.HasClosure() {
-				n.Lines().Append(n.ClosureLine)
+			for _, line := range n.Value.Indices() {
+				restore(line.Start, line.Stop)
 			}
-			restore(n.Lines())
-		case *ast.CodeSpan:
-			return ast.WalkSkipChildren, nil
+		case *ast.HTMLBlock:
+			for _, line := range n.Value.Segments() {
+				restore(line.Start, line.Stop)
+			}
 		case *ast.CodeBlock:
-			p.addIndented(lineAt(n.Lines().At(0).Start), n.Lines().Value(source))
+			if n.CodeBlockKind == ast.CodeBlockKindIndented {
+				p.addIndented(lineAt(n.Value.Segments()[0].Start), n.Value.Bytes(source))
+			}
 		case *ast.Text:
-			for i := n.Segment.Start; i < n.Segment.Stop; i++ {
+			span := n.Value.Index()
+			for i := span.Start; i < span.Stop; i++ {
 				if source[i] == '<' && p.readTagInText(source, i, lineAt) {
 					markup[i] = '<'
 				}

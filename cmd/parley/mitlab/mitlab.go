@@ -38,8 +38,7 @@ const (
 )
 
 const (
-	goMin        = "go1.24.0" // the first release that can export functions from WebAssembly
-	goSwitchMin  = "go1.21.0" // the first release that can download another one
+	goMin        = "go1.27"
 	buildTimeMax = 10 * time.Minute
 )
 
@@ -65,17 +64,8 @@ func Build(dir string, lastPart Part) ([]byte, error) {
 	}
 
 	installed, err := runGo("env", "GOVERSION")
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("building a 6.5840 Raft needs Go 1.24 or newer: %w", err)
-	case version.Compare(installed, goMin) >= 0, strings.HasPrefix(installed, "devel"):
-	case version.Compare(installed, goSwitchMin) < 0:
-		return nil, fmt.Errorf("building a 6.5840 Raft needs Go 1.24 or newer, but %s is installed", installed)
-	default:
-		env = append(env, "GOTOOLCHAIN="+goMin)
-		if _, err := runGo("version"); err != nil {
-			return nil, fmt.Errorf("building a 6.5840 Raft needs Go 1.24 or newer, and %s could not download it: %w", installed, err)
-		}
+	if err != nil {
+		return nil, fmt.Errorf("building a 6.5840 Raft needs Go 1.27 or newer: %w", err)
 	}
 	module, err := runGo("list", "-m", "-f", "{{if .GoMod}}{{.Path}}\n{{.Dir}}{{end}}")
 	if err != nil {
@@ -106,6 +96,10 @@ func Build(dir string, lastPart Part) ([]byte, error) {
 			if relative, err := filepath.Rel(dir, replacement); err == nil {
 				message = strings.NewReplacer(relative, original, replacement, original).Replace(message)
 			}
+		}
+		// An older Go is not refused in advance, because a link opens only with the Go that built its engine.
+		if version.IsValid(installed) && version.Compare(installed, goMin) < 0 {
+			message += fmt.Sprintf("\nBuilding a 6.5840 Raft needs Go 1.27 or newer, but %s is installed.", installed)
 		}
 		return nil, fmt.Errorf("cannot build %s:\n%s", dir, message)
 	}

@@ -207,6 +207,6 @@ func (handler *gwsHandler) OnMessage(ws *gws.Conn, message *gws.Message) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
 	for _, m := range room.members {
-		_ = b.Broadcast(m)
+		_ = b.Broadcast(m, nil)
 	}
 }

@@ -39,6 +39,13 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 	args := append([]string{"build", "-trimpath", "-gcflags=all=-dwarf=false", "-buildvcs=false", "-ldflags=-s -w", "-o", file}, p.Flags...)
 	build := exec.Command("go", append(args, p.Package)...)
 	build.Env = append(os.Environ(), "GOOS="+p.GOOS, "GOARCH=wasm", "CGO_ENABLED=0")
+
+	// Vugu imports encoding/json, whose new implementation adds about 100 kB to each download. So no package of
+	// these programs may import json/v2. A later Go may lack the switch, and would refuse to build with it.
+	if version.Lang(runtime.Version()) == "go1.27" {
+		build.Env = append(build.Env, "GOEXPERIMENT=nojsonv2")
+	}
+
 	build.Stdout, build.Stderr = os.Stderr, os.Stderr
 	if err := build.Run(); err != nil {
 		return nil, fmt.Errorf("compile %s for %s/wasm: %w", p.Package, p.GOOS, err)
@@ -64,9 +71,9 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 type step func(module []byte) ([]byte, error)
 
 // testedReleases lists the releases of Go whose runtime tables we trim. Add one after `make newest` has passed with it.
-var testedReleases = []string{"go1.26", "go1.27"}
+var testedReleases = []string{"go1.27"}
 
-// trimmingFor returns the step that trims the tables of a version of Go, such as "go1.26.8". That step checks the shape
+// trimmingFor returns the step that trims the tables of a version of Go, such as "go1.27.5". That step checks the shape
 // of the tables, but cannot notice an index that has changed its meaning. So it fails for an untested release.
 func trimmingFor(goVersion string) step {
 	if slices.Contains(testedReleases, version.Lang(goVersion)) || os.Getenv("TRIM") != "" {

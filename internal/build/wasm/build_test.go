@@ -325,9 +325,9 @@ func TestOnlyTestedReleasesAreTrimmed(t *testing.T) {
 		goVersion, trim string
 		isSkipped       bool
 	}{
-		{"go1.26.0", "", false},
-		{"go1.26.11", "", false},
-		{"go1.260.1", "", true},
+		{"go1.27.0", "", false},
+		{"go1.27.11", "", false},
+		{"go1.270.1", "", true},
 		{"go1.99rc1", "", true},
 		{"devel +abcdef", "", true},
 		{"go1.99.0", "1", false},

@@ -109,7 +109,7 @@ func startsWith(code []instruction, ops ...byte) bool {
 }
 
 // readCode reads the body of a function: the types of its locals, undecoded, and its instructions. jumpTable has the
-// targets of the br_table, of which Go writes at most one. ok is false if the body has an instruction that Go 1.26 does
+// targets of the br_table, of which Go writes at most one. ok is false if the body has an instruction that Go 1.27 does
 // not write.
 func readCode(body []byte) (locals []byte, code []instruction, jumpTable []int, ok bool) {
 	r := Reader{body}

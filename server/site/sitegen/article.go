@@ -7,8 +7,6 @@ import (
 	"io/fs"
 	"strings"
 
-	"github.com/yuin/goldmark"
-
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
@@ -56,7 +54,8 @@ func (b *builder) addArticle(ctx context.Context) error {
 			block.Figure, err = b.addScenarioFigure(ctx, words[1])
 		default:
 			var prose strings.Builder
-			err = goldmark.Convert([]byte(paragraph), &prose)
+			source := []byte(paragraph)
+			err = markdownRenderer.Render(&prose, source, markdownParser.Parse(source))
 			block.HTML = template.HTML(prose.String())
 		}
 		if err != nil {

@@ -13,18 +13,20 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	tableast "github.com/yuin/goldmark/extension/ast"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	tableast "github.com/yuin/goldmark/v2/extension/ast"
+	"github.com/yuin/goldmark/v2/parser"
+	markdownhtml "github.com/yuin/goldmark/v2/renderer/html"
+	"github.com/yuin/goldmark/v2/text"
 
 	"parley/docs"
 	"parley/web/texts"
 )
 
 var (
-	markdown = goldmark.New(goldmark.WithExtensions(extension.Table))
+	markdownParser   = parser.New(parser.WithExtensions(extension.NewTableParser()))
+	markdownRenderer = markdownhtml.New(markdownhtml.WithExtensions(extension.NewTableHTMLRenderer()))
 
 	// appendices are the pages of the manual whose files are outside docs.
 	appendices = map[string]string{"SECURITY.md": "docs/security", "npm/README.md": "docs/npm"}
@@ -147,12 +149,18 @@ func (b *builder) addManualPage(file string) error {
 
 // renderGuide renders a Markdown file that is in a folder of the repository.
 func (b *builder) renderGuide(source []byte, folder, language string) (guide, error) {
-	document := markdown.Parser().Parse(text.NewReader(source))
+	document := markdownParser.Parse(source)
 	title, ok := document.FirstChild().(*ast.Heading)
 	if !ok {
 		return guide{}, errors.New("the first line must be a title")
 	}
-	document.RemoveChild(document, title)
+	document.RemoveChild(title)
+
+	publish := func(destination *text.SingleLineValue) error {
+		address, err := b.publishTarget(folder, destination.Value(source))
+		*destination = text.NewSingleLineValue(address, text.IdentityDecoder)
+		return err
+	}
 
 	g := guide{Language: language, Title: plainText(title, source)}
 	var columns []string
@@ -171,19 +179,18 @@ func (b *builder) renderGuide(source []byte, folder, language string) (guide, er
 			if repeats[h.ID]++; repeats[h.ID] > 1 {
 				h.ID += fmt.Sprint("-", repeats[h.ID]-1)
 			}
-			n.SetAttributeString("id", h.ID)
+			n.SetAttribute("id", text.NewMultiLineValue(h.ID, text.IdentityDecoder))
 			g.Headings = append(g.Headings, h)
 		case *ast.Link:
-			n.Destination, err = b.publishTarget(folder, n.Destination)
+			err = publish(&n.Destination)
 		case *ast.Image:
-			n.Destination, err = b.publishTarget(folder, n.Destination)
+			err = publish(&n.Destination)
 		case *ast.CodeSpan:
-			name, _, _ := strings.Cut(plainText(n, source), " ")
+			name, _, _ := strings.Cut(n.Value.Value(source), " ")
 			if slices.Contains(linkedPages, name) && n.Parent().Kind() != ast.KindLink {
-				a := ast.NewLink()
-				a.Destination = []byte(name)
-				n.Parent().ReplaceChild(n.Parent(), n, a)
-				a.AppendChild(a, n)
+				a := ast.NewLink(text.NewSingleLineValue(name, text.IdentityDecoder))
+				n.Parent().ReplaceChild(n, a)
+				a.AppendChild(n)
 			} else if last := len(g.Headings) - 1; last >= 0 && !slices.Contains(g.Headings[last].keywords, name) {
 				g.Headings[last].keywords = append(g.Headings[last].keywords, name)
 			}
@@ -194,7 +201,7 @@ func (b *builder) renderGuide(source []byte, folder, language string) (guide, er
 			}
 		case *tableast.TableRow: // a phone stacks the cells, so each needs its label
 			for i, cell := 0, n.FirstChild(); cell != nil; i, cell = i+1, cell.NextSibling() {
-				cell.SetAttributeString("data-column", columns[i])
+				cell.SetAttribute("data-column", text.NewMultiLineValue(columns[i], text.IdentityDecoder))
 			}
 		}
 		if err != nil {
@@ -203,29 +210,29 @@ func (b *builder) renderGuide(source []byte, folder, language string) (guide, er
 	}
 
 	var html strings.Builder
-	err := markdown.Renderer().Render(&html, source, document)
+	err := markdownRenderer.Render(&html, source, document)
 	g.HTML = template.HTML(strings.ReplaceAll(html.String(), "<pre>", `<pre tabindex="0">`)) // lets the keyboard scroll it
 	return g, err
 }
 
 // publishTarget returns the address on the site for a link that is relative to a folder of the repository. Pictures and
 // source files are copied to the site, because its readers may not have the repository.
-func (b *builder) publishTarget(folder string, target []byte) ([]byte, error) {
-	u, err := url.Parse(string(target))
+func (b *builder) publishTarget(folder, target string) (string, error) {
+	u, err := url.Parse(target)
 	if err != nil || u.IsAbs() || u.Path == "" || b.Repository == nil {
 		return target, err
 	}
 	file := path.Join(folder, u.Path)
 	if pagePath := manualPath(file); pagePath != "" {
 		u.Path = b.address(pagePath)
-		return []byte(u.String()), nil
+		return u.String(), nil
 	}
 	name := file
 	if path.Dir(file) != "docs/pictures" {
 		name = "docs/source/" + strings.TrimSuffix(strings.TrimPrefix(file, "."), ".txt") + ".txt" // hosts hide folders such as .github
 	}
 	b.files[name], err = fs.ReadFile(b.Repository, file)
-	return []byte(fileAddress(name)), err
+	return fileAddress(name), err
 }
 
 // descendants returns the nodes below n in document order. Unlike ast.Walk, it lets the caller move them.
@@ -240,8 +247,11 @@ func descendants(n ast.Node) (nodes []ast.Node) {
 func plainText(n ast.Node, source []byte) string {
 	var b strings.Builder
 	for _, node := range descendants(n) {
-		if t, ok := node.(*ast.Text); ok {
-			b.Write(t.Value(source))
+		switch t := node.(type) {
+		case *ast.CodeSpan:
+			b.WriteString(t.Value.Value(source))
+		case *ast.Text:
+			b.WriteString(t.Value.Value(source))
 			if t.SoftLineBreak() {
 				b.WriteByte(' ')
 			}

@@ -10,8 +10,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
 
 	"parley/consensus/catalog"
 	"parley/consensus/lab/sweep"
@@ -127,15 +126,14 @@ func TestScriptsInManual(t *testing.T) {
 	names, _ := fs.Glob(docs.Files, "*.md")
 	for _, name := range names {
 		source, _ := docs.Files.ReadFile(name)
-		for _, n := range descendants(markdown.Parser().Parse(text.NewReader(source))) {
-			if n.Kind() != ast.KindCodeBlock && n.Kind() != ast.KindFencedCodeBlock {
+		for _, n := range descendants(markdownParser.Parse(source)) {
+			block, ok := n.(*ast.CodeBlock)
+			if !ok {
 				continue
 			}
-			code := n.Lines().Value(source)
-			if fenced, ok := n.(*ast.FencedCodeBlock); ok && fenced.Info != nil {
-				if file, ok := strings.CutPrefix(string(fenced.Info.Value(source)), "text "); ok {
-					example[file] = &fstest.MapFile{Data: code}
-				}
+			code := block.Value.Bytes(source)
+			if file, ok := strings.CutPrefix(block.Info.Value(source), "text "); ok {
+				example[file] = &fstest.MapFile{Data: code}
 			}
 			var err error
 			switch {

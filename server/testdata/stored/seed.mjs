@@ -8,7 +8,7 @@ import {createRequire} from "node:module";
 import {resolve} from "node:path";
 
 const require = createRequire(resolve("package.json"));
-const {Miniflare} = createRequire(require.resolve("wrangler"))("miniflare");
+const {Miniflare, convertV4MiniflareOptions} = createRequire(require.resolve("wrangler"))("miniflare");
 
 const script = `
 import {DurableObject} from "cloudflare:workers";
@@ -35,16 +35,18 @@ export default {
 };`;
 
 const [dump, folder] = process.argv.slice(2);
-const server = new Miniflare({
-    script,
-    modules: true,
-    compatibilityDate: "2026-11-01",
-    kvNamespaces: ["LINKS"],
-    durableObjects: {ROOMS: {className: "Room", useSQLite: true}},
-    defaultPersistRoot: folder,
-    host: "127.0.0.1",
-    cf: false,
-});
+const server = new Miniflare(
+    convertV4MiniflareOptions({
+        script,
+        modules: true,
+        compatibilityDate: "2026-11-01",
+        kvNamespaces: ["LINKS"],
+        durableObjects: {ROOMS: {className: "Room", useSQLite: true}},
+        resourcePersistencePath: folder,
+        host: "127.0.0.1",
+        cf: false,
+    }),
+);
 try {
     const answer = await server.dispatchFetch("http://localhost/", {method: "POST", body: readFileSync(dump, "utf8")});
     if (!answer.ok) throw new Error(await answer.text());

@@ -89,7 +89,7 @@ export function reader() {
         read(buffer, length, layer) {
             const U = new Uint32Array(buffer, 0, length >> 2),
                 F = new Float32Array(buffer, 0, length >> 2);
-            for (let i = 0; i < U.length; ) {
+            for (let i = 0; i < U.length;) {
                 const end = (U[i] & 255) === LAYER ? layer(U[i + 1], U, F, i + 2) : self.define(U, F, i) && 0;
                 i = end || skip(U, i);
             }

@@ -25,7 +25,7 @@ export async function download(address, report) {
 // count reads a copy, so that the compiler can use the response itself while it arrives, and the browser can cache
 // the compiled program.
 async function count(reader, report) {
-    for (let loaded = 0, reported = 0; ; ) {
+    for (let loaded = 0, reported = 0; ;) {
         const {done, value} = await reader.read();
         loaded += value?.byteLength || 0;
         if (done || performance.now() - reported > 100) {
