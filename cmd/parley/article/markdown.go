@@ -7,6 +7,7 @@ import (
 
 	"github.com/yuin/goldmark/v2/ast"
 	"github.com/yuin/goldmark/v2/extension"
+	footnote "github.com/yuin/goldmark/v2/extension/ast"
 	"github.com/yuin/goldmark/v2/parser"
 	"github.com/yuin/goldmark/v2/text"
 )
@@ -18,8 +19,9 @@ var jsxTag = regexp.MustCompile(`^<[\w-]+\s[^<>]*=\{`)
 // addMarkdown records the runs in the links, images and HTML of a Markdown page. Code is skipped.
 func (p *Page) addMarkdown(source []byte) {
 	lineAt := lineFinder(source)
+	decoder := text.NewDecoder() // the value of an autolink would keep its entities
 	addLink := func(n ast.Node, address text.SingleLineValue) {
-		p.addMention(Mention{Line: lineAt(n.Pos()), Element: "a", RawAddress: address.Value(source)})
+		p.addMention(Mention{Line: lineAt(n.Pos()), Element: "a", RawAddress: string(decoder.Decode(address.Bytes(source)))})
 	}
 
 	// Rendering the page would lose its line numbers. Instead, disable every tag in a copy, and restore the real ones.
@@ -27,11 +29,16 @@ func (p *Page) addMarkdown(source []byte) {
 	restore := func(start, stop int) { copy(markup[start:], source[start:stop]) }
 
 	document := parser.New(parser.WithExtensions(extension.NewFootnoteParser())).Parse(source)
+	isCited := citedFootnotes(document, source)
 	_ = ast.Walk(document, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
 		switch n := n.(type) {
+		case *footnote.FootnoteDefinition:
+			if !isCited[n.Label.Value(source)] { // readers never see it
+				return ast.WalkSkipChildren, nil
+			}
 		case *ast.Link:
 			if n.Reference == nil { // otherwise, the address is reported where it is defined
 				addLink(n, n.Destination)
@@ -68,6 +75,18 @@ func (p *Page) addMarkdown(source []byte) {
 	})
 
 	p.addElements(markup)
+}
+
+// citedFootnotes returns the set of the labels that a document refers to.
+func citedFootnotes(document ast.Node, source []byte) map[string]bool {
+	labels := map[string]bool{}
+	_ = ast.Walk(document, func(n ast.Node, _ bool) (ast.WalkStatus, error) {
+		if reference, ok := n.(*footnote.FootnoteReference); ok {
+			labels[reference.Label.Value(source)] = true
+		}
+		return ast.WalkContinue, nil
+	})
+	return labels
 }
 
 // lineFinder returns a function that gives the line of an offset in a text, from 1.

@@ -18,6 +18,8 @@ func TestMarkdown(t *testing.T) {
 		"link and image":       {"# Title\n\ntext\n[a](URL \"title\")\n[![b](<URL>)](URL)\n<URL>", []int{4, 5, 5, 6}},
 		"reference":            {"[a][run] ![b][run]\n\n[run]:\n  URL", []int{3}},
 		"footnote":             {"a[^1]\n\n[^1]: [run](URL)", []int{3}},
+		"unused footnote":      {"a\n\n[^1]: [run](URL)", nil},
+		"escaped autolink":     {"<ESCAPED>", []int{1}},
 		"escaped address":      {"[a](ESCAPED)", []int{1}},
 		"escaped markup":       {`\[a](URL) \FIGURE`, nil},
 		"comment":              {"<!--\n[a](URL) FIGURE\n-->\nFIGURE", []int{4}},
