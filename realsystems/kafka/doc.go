@@ -11,7 +11,7 @@
 //
 // [parley/realsystems/harness] says how to run and record them.
 //
-// The live test needs Linux with user namespaces, nftables, iproute2, Java 17, and Kafka's class path in PARLEY_KAFKA,
+// The live test needs Linux with user namespaces, nftables, iproute2, Java 25, and Kafka's class path in PARLEY_KAFKA,
 // such as "/opt/kafka/libs/*". Without one, make test-real has Maven download what pom.xml lists. To imitate a power failure,
 // the test cuts a broker off, kills it and truncates its log.
 //
