@@ -134,7 +134,7 @@ func TestTheBuildUsesTheProgramsGoAndTheUsersFlags(t *testing.T) {
 	t.Setenv("GOTOOLCHAIN", "")
 
 	said := mustOpen(t, module, t.TempDir())
-	for _, want := range []string{"-tags=mine -mod=readonly", "and " + goRelease.FindStringSubmatch(runtime.Version())[1]} {
+	for _, want := range []string{"-tags=mine -mod=readonly", "and " + goRelease.FindString(runtime.Version())} {
 		if !strings.Contains(said, want) {
 			t.Errorf("want %q in %q", want, said)
 		}
@@ -153,8 +153,8 @@ func TestToolchain(t *testing.T) {
 	for _, c := range []struct{ version, setting, want string }{
 		{"go1.26.12", "auto", "go1.26.12"},
 		{"go1.27rc1", "go1.25.5+auto", "go1.27rc1"},
-		{"go1.26.12 X:jsonv2", "auto", "go1.26.12"},
-		{"go1.26.12-X:jsonv2", "auto", "go1.26.12"},
+		{"go1.27.5 X:nodwarf5", "auto", "auto"},
+		{"go1.27.5-X:nodwarf5", "auto", "auto"},
 		{"go1.27-devel_abcdef Mon Jan 4", "auto", "auto"},
 		{"devel go1.27-abcdef", "auto", "auto"},
 		{"go1.26.12-vendor", "auto", "auto"},

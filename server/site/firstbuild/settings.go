@@ -28,23 +28,22 @@ func (b *builder) readSettings(ctx context.Context, work string) error {
 	return nil
 }
 
-// goRelease matches the version of a published Go, with or without experiments. Development and vendor builds do not match.
-var goRelease = regexp.MustCompile(`^(go1\.\d+(?:\.|rc)\d+)(?:[ -]X:.*)?$`)
+// goRelease matches the version of a published Go. Development builds do not match, nor do those of vendors, which
+// may add their name or their experiments.
+var goRelease = regexp.MustCompile(`^go1\.\d+(\.|rc)\d+$`)
 
 // toolchain returns the GOTOOLCHAIN that selects a version of Go. Without it, an older go command would download the
 // version in go.mod, which lacks later security fixes. It returns the user's setting if that does not let Go get the version.
 func toolchain(version, setting string) string {
-	match := goRelease.FindStringSubmatch(version)
-	if match == nil || setting == "local" || setting == "" { // without any setting, Go does not switch either
+	if !goRelease.MatchString(version) || setting == "local" || setting == "" { // without any setting, Go does not switch either
 		return setting
 	}
 
-	name := match[1]
 	if !strings.HasSuffix(setting, "path") {
-		return name
+		return version
 	}
-	if _, err := exec.LookPath(name); err != nil {
+	if _, err := exec.LookPath(version); err != nil {
 		return setting
 	}
-	return name + "+path"
+	return version + "+path"
 }
