@@ -276,7 +276,7 @@ var storyClaims = []claim{
 }
 
 var (
-	headPattern  = regexp.MustCompile(`^(?:accept \S+ · )?(.+?)(?: and \d+ more)?(?: in slots? (\d+)(?:–\d+)?)?$`)
+	headPattern  = regexp.MustCompile(`^(?:(?:accept )?\S+ · )?(.+?)(?: and \d+ more)?(?: in slots? (\d+)(?:–\d+)?)?$`)
 	valuePattern = regexp.MustCompile(`^(.+?)(?: of [a-z ]+ (\d+))?(?: at (index|offset) (\d+))?$`)
 )
 
