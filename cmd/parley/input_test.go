@@ -81,7 +81,9 @@ func TestFilesAsEditorsSaveThem(t *testing.T) {
 }
 
 func TestALargeFileIsRefusedWithItsLimit(t *testing.T) {
-	for name, s := range samples(t) {
+	limited := samples(t)
+	delete(limited, "journal")
+	for name, s := range limited {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			writeFiles(t, ".", s.others)

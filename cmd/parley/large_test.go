@@ -74,7 +74,6 @@ func TestAFileAboveItsLimitIsRefusedUnread(t *testing.T) {
 		command, file, beginning string
 		limitMiB                 int64
 	}{
-		{"link", "run.json", "{", 128},
 		{"link", "figure.html", "<!doctype html>", 16},
 		{"check", "post.html", "<p>", 16},
 		{"check", "post.md", "# Title", 2},

@@ -98,7 +98,7 @@ func (inv *invocation) readSweep(ctx context.Context, arg string) (name, text st
 		return "the link", text, err
 	}
 
-	if name, text, err = inv.readFile(ctx, arg); err != nil {
+	if name, text, err = inv.readFile(ctx, arg, nil); err != nil {
 		return name, "", err
 	}
 	for i, line := range scenario.Lines(text) { // a link keeps the names that it was made with

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
@@ -32,8 +33,7 @@ var (
 // With an error, it returns what it has read, which can tell what the file was meant to be.
 func Read(r io.Reader, kind Kind) (string, error) {
 	var b strings.Builder
-	decoded := transform.NewReader(r, unicode.BOMOverride(transform.Nop))
-	_, err := io.Copy(&b, io.LimitReader(decoded, int64(kind.BytesMax)+1))
+	_, err := io.Copy(&b, io.LimitReader(decode(r), int64(kind.BytesMax)+1))
 
 	text := b.String()
 	switch {
@@ -45,6 +45,23 @@ func Read(r io.Reader, kind Kind) (string, error) {
 		return text, ErrNotText
 	}
 	return text, nil
+}
+
+func decode(r io.Reader) io.Reader { return transform.NewReader(r, unicode.BOMOverride(transform.Nop)) }
+
+// Stream is like Read, for a text of any size. The reader fails with ErrNotText where Read would.
+func Stream(r io.Reader) io.Reader {
+	return stream{transform.NewReader(decode(r), encoding.UTF8Validator)}
+}
+
+type stream struct{ validated io.Reader }
+
+func (s stream) Read(b []byte) (int, error) {
+	n, err := s.validated.Read(b)
+	if errors.Is(err, encoding.ErrInvalidUTF8) || bytes.IndexByte(b[:n], 0) >= 0 {
+		return 0, ErrNotText
+	}
+	return n, err
 }
 
 // ReadSized is like Read, for an input of size bytes, or of -1 if that is unknown. It refuses an input that is too long for

@@ -1,6 +1,7 @@
 package export_test
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
@@ -146,7 +147,7 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 	run, _, w, s := run(t, faultyRun, 500*ms)
 	known := func(string) *spec.Protocol { return w.Protocol() }
 	for _, until := range []consensus.Time{0, 123 * ms, 500 * ms} {
-		j, err := journal.Read(export.Journal(run, s.String(), until), known)
+		j, err := journal.Read(bytes.NewReader(export.Journal(run, s.String(), until)), known)
 		if err != nil {
 			t.Fatal(err)
 		}

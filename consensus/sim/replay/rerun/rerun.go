@@ -9,6 +9,7 @@ package rerun
 
 import (
 	"errors"
+	"math"
 	"strconv"
 
 	"parley/consensus"
@@ -69,8 +70,8 @@ func New(recording *replay.Recording, config sim.Config, maxEvents int) (*Check,
 		return nil, err
 	}
 	w.Mute()
-	if maxEvents <= 0 || maxEvents > EventsMax {
-		maxEvents = EventsMax
+	if maxEvents <= 0 || maxEvents >= EventsMax {
+		maxEvents = math.MaxInt // The World stops by itself, after the step that reaches EventsMax.
 	}
 	return &Check{recording: recording, world: w, maxEvents: maxEvents}, nil
 }

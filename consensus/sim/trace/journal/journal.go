@@ -46,13 +46,13 @@ const Version = 1
 
 // Bounds of a journal that is read.
 const (
-	// SizeMax is the largest size of a journal in bytes. Reading and replaying one of this size takes less than 1 GB.
-	SizeMax = 128 << 20
 	// LineMax is the largest size of a line in bytes. The first line may be longer, because it has
 	// the script.
 	LineMax = 256 << 10
-	// EventsMax is the largest number of events.
+	// EventsMax is the largest number of events, which is that of a run.
 	EventsMax = 4_000_000
+	// lastStepEventsMax is how many more are read, because a run finishes the step that reaches its limit.
+	lastStepEventsMax = 1 << 16
 )
 
 // Begin is the first line.

@@ -1,6 +1,7 @@
 package journal_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -110,7 +111,7 @@ func TestJournalsTellEverything(t *testing.T) {
 				t.Fatalf("%s, line %d would not be safe in a page: %s", engine, i+1, line)
 			}
 		}
-		j, err := journal.Read(b, known)
+		j, err := journal.Read(bytes.NewReader(b), known)
 		if err != nil {
 			t.Fatalf("%s: %v", engine, err)
 		}
@@ -169,7 +170,7 @@ func TestRareEventsAreReadBack(t *testing.T) {
 	for i := range events {
 		b = j.Event(b, &events[i])
 	}
-	got, err := journal.Read(b, known)
+	got, err := journal.Read(bytes.NewReader(b), known)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -226,7 +227,7 @@ func TestBadJournalsAreRefusedWithAReason(t *testing.T) {
 		{begin + strings.Repeat(" ", journal.LineMax+1) + "x\n", "line 2: it is longer than 262144 bytes"},
 		{begin + `{"kind":"tally","event":0,"time":0,"node":"N1","nodes":` + strings.Repeat("[", 100) + "\n", "line 2:"},
 	} {
-		j, err := journal.Read([]byte(c.text), known)
+		j, err := journal.Read(strings.NewReader(c.text), known)
 		var at *journal.Error
 		if j != nil || !errors.As(err, &at) || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%.120q:\n%v, want %s", c.text, err, c.want)
@@ -238,13 +239,13 @@ func TestBadJournalsAreRefusedWithAReason(t *testing.T) {
 func TestJournalsFromElsewhere(t *testing.T) {
 	end := `{"kind":"end","time":5,"events":1,"violations":0,"digest":"`
 	more := strings.Replace(boot, `"disk"`, `"later":{"a":[1,-2.5e3,null,{"b":"\ud83d\ude00"}]} , "disk"`, 1)
-	j, err := journal.Read([]byte(begin+more), known)
+	j, err := journal.Read(strings.NewReader(begin+more), known)
 	if err != nil || j.Log.Len() != 1 {
 		t.Fatalf("an unknown field: %v", err)
 	}
 	whole := begin + more + end + j.Digest.String() + "\"}\n"
 	for cut := len(begin) + 1; cut < len(whole); cut++ {
-		j, err := journal.Read([]byte(whole[:cut]), known)
+		j, err := journal.Read(strings.NewReader(whole[:cut]), known)
 		if err != nil {
 			t.Fatalf("cut off after %d bytes: %v", cut, err)
 		}
@@ -252,11 +253,11 @@ func TestJournalsFromElsewhere(t *testing.T) {
 			t.Fatalf("cut off after %d bytes: %v", cut, err)
 		}
 	}
-	j, err = journal.Read([]byte(strings.Replace(whole, `"time":5,"node"`, `"time":4,"node"`, 1)), known)
+	j, err = journal.Read(strings.NewReader(strings.Replace(whole, `"time":5,"node"`, `"time":4,"node"`, 1)), known)
 	if err != nil || j.Check() != journal.ErrDigest {
 		t.Errorf("an altered journal: %v, %v", err, j.Check())
 	}
-	j, err = journal.Read([]byte(strings.Replace(whole, `"events":1`, `"events":2`, 1)), known)
+	j, err = journal.Read(strings.NewReader(strings.Replace(whole, `"events":1`, `"events":2`, 1)), known)
 	if err != nil || j.Check() == nil {
 		t.Errorf("a journal that tells another number of events: %v", err)
 	}
@@ -305,7 +306,7 @@ func FuzzRead(f *testing.F) {
 		if len(b) > 1<<20 {
 			return
 		}
-		j, err := journal.Read(b, known)
+		j, err := journal.Read(bytes.NewReader(b), known)
 		if err != nil {
 			return
 		}
@@ -314,7 +315,7 @@ func FuzzRead(f *testing.F) {
 		for i := range j.Log.Len() {
 			out = w.Event(out, j.Log.At(i))
 		}
-		again, err := journal.Read(out, known)
+		again, err := journal.Read(bytes.NewReader(out), known)
 		if err != nil {
 			t.Fatalf("what was read cannot be read again: %v\n%s", err, out)
 		}
@@ -352,7 +353,7 @@ func TestAnEventMayNameOnlyWhatTheRunHasByThen(t *testing.T) {
 			b = w.Event(b, &c.events[i])
 		}
 		b = append(b, "\n \n"...) // Empty lines are allowed.
-		if _, err := journal.Read(b, known); (err == nil) != c.valid {
+		if _, err := journal.Read(bytes.NewReader(b), known); (err == nil) != c.valid {
 			t.Errorf("%s: the error is %v", name, err)
 		}
 	}
@@ -369,7 +370,7 @@ func TestOnlyTheFirstLineMayBeLongerThanTheLimit(t *testing.T) {
 		{padded(begin, firstMax+1), false},
 		{begin + padded(boot, journal.LineMax+1), false},
 	} {
-		if _, err := journal.Read([]byte(c.text), known); (err == nil) != c.valid {
+		if _, err := journal.Read(strings.NewReader(c.text), known); (err == nil) != c.valid {
 			t.Errorf("journal %d: the error is %v", i, err)
 		}
 	}

@@ -1,9 +1,11 @@
 package journal
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"slices"
 	"strconv"
 
@@ -14,29 +16,32 @@ import (
 	"parley/internal/phrase"
 )
 
-// Read reads a journal. findProtocol returns the description of an algorithm, or nil if there is none with
-// that name. Read accepts an incomplete journal; see Journal.Check. An error is an *Error.
-func Read(b []byte, findProtocol func(engine string) *spec.Protocol) (*Journal, error) {
-	if len(b) > SizeMax {
-		return nil, &Error{0, "a journal has at most " + strconv.Itoa(SizeMax>>20) + " MiB"}
-	}
+// Read reads a journal line by line, and keeps only its events. findProtocol returns the description of an algorithm, or nil
+// if there is none with that name. Read accepts an incomplete journal; see Journal.Check. An error is an *Error, or that of input.
+func Read(input io.Reader, findProtocol func(engine string) *spec.Protocol) (*Journal, error) {
 	r := reader{journal: new(Journal), findProtocol: findProtocol, textsByNumber: map[uint32]string{}}
-	for line := 1; len(b) > 0; line++ {
-		text, rest, hasNewline := bytes.Cut(b, []byte{'\n'})
-		b = rest
+	lines := bufio.NewReaderSize(input, firstLineMax+1)
+	for line, isLast := 1, false; !isLast; line++ {
+		// A line that fills the buffer is too long, which readLine reports.
+		text, err := lines.ReadSlice('\n')
+		if isLast = err == io.EOF; err != nil && !isLast && err != bufio.ErrBufferFull {
+			return nil, err
+		}
+
 		if len(bytes.TrimSpace(text)) == 0 {
 			continue
 		}
 		if r.journal.End != nil {
 			return nil, &Error{line, "it comes after the last line of the journal"}
 		}
-		if err := r.readLine(text); err != nil {
-			if !hasNewline && r.journal.Protocol != nil { // The last line was cut off.
+		if err := r.readLine(bytes.TrimSuffix(text, []byte("\n"))); err != nil {
+			if isLast && r.journal.Protocol != nil { // The last line was cut off.
 				break
 			}
 			return nil, &Error{line, phrase.Of(err)}
 		}
 	}
+
 	if r.journal.Protocol == nil {
 		return nil, &Error{0, "this is not a journal: its first line must have the kind \"begin\""}
 	}
@@ -134,7 +139,7 @@ func (r *reader) readBegin(b []byte) error {
 // readEvent reads the fields of an event, and adds the event to the log.
 func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) error {
 	j := r.journal
-	if j.Log.Len() == EventsMax {
+	if j.Log.Len() == EventsMax+lastStepEventsMax {
 		return phrase.Errorf("a journal can have at most {1} events", EventsMax)
 	}
 	if string(values["event"]) != strconv.Itoa(j.Log.Len()) {
