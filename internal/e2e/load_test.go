@@ -13,7 +13,7 @@ import (
 )
 
 // ready is true once the page shows a run.
-const ready = `document.documentElement.dataset.ready === "yes"`
+const ready = `document.documentElement?.dataset.ready === "yes"`
 
 // drawn is true once the ring shows the run, which is soon after that.
 const drawn = ready + ` && document.querySelector("#ring [data-node]") !== null`

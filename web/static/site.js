@@ -42,8 +42,6 @@ function connectMenu(toggle) {
     addEventListener("keydown", closeOnEscape, true);
 }
 
-const prepareTimeout = 5000; // milliseconds
-
 addEventListener("DOMContentLoaded", () => {
     const header = document.querySelector(".site");
     if (!header) {
@@ -52,17 +50,9 @@ addEventListener("DOMContentLoaded", () => {
     header.querySelector("#theme").addEventListener("click", toggleTheme);
     // A page that exists in each language has a link to the other one. The others choose their language when they load.
     for (const button of header.querySelectorAll("button[data-language]")) {
-        let timer;
-        const reload = () => {
-            clearTimeout(timer);
+        button.addEventListener("click", () => {
             history.replaceState(history.state, "", chooseLanguage(button.dataset.language, location.href));
             location.reload();
-        };
-        button.addEventListener("click", () => {
-            // The page's program may have to put its run into the address first. If it has stopped, it never answers.
-            const prepare = window.parley?.prepareReload ?? reload;
-            timer = setTimeout(reload, prepareTimeout);
-            prepare(reload);
         });
     }
     connectMenu(header.querySelector("#site-menu-toggle"));

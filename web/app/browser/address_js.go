@@ -19,10 +19,9 @@ func (b *browser) openInitialAddress() {
 	b.connectOutside()
 	b.initialPath = b.currentPath()
 	b.shownAddress = b.currentAddress()
-	b.adoptHistoryEntry()
 	b.readRoomSize()
 	b.takeOwnerKey()
-	b.page.StartWith(b.shownAddress)
+	b.page.StartAtEntry(b.shownAddress, b.loadEntry())
 	b.takeCommand()
 }
 
@@ -127,25 +126,17 @@ func (b *browser) listenAddress() {
 }
 
 func (b *browser) onAddressChange() {
-	b.adoptHistoryEntry()
+	entry := b.loadEntry()
 	if !b.takeCommand() {
+		b.hasLeftFirstEntry = true
 		before := b.shownAddress
 		b.shownAddress = b.currentAddress()
-		b.page.ShowHistoryEntry(before, b.shownAddress)
+		b.page.ShowHistoryEntry(before, b.shownAddress, entry)
 	}
 	b.afterInput()
 }
 
-// adoptHistoryEntry tells the page which entry of the history is the current one. An entry's state is its number.
-func (b *browser) adoptHistoryEntry() {
-	number := 0
-	if state := js.Global().Get("history").Get("state"); state.Type() == js.TypeNumber {
-		number = state.Int()
-	}
-	changeHistory("replaceState", b.page.SwitchHistoryEntry(number), "")
-}
-
-// replaceAddress changes the URL of the current entry of the history, which keeps its number.
+// replaceAddress changes the URL of the current entry of the history, which keeps its state.
 func replaceAddress(url string) {
 	state := js.Global().Get("history").Get("state")
 	changeHistory("replaceState", state, "", withLanguage(url))
@@ -168,9 +159,9 @@ func withLanguage(url string) string {
 }
 
 // changeHistory calls pushState or replaceState. Safari and Firefox throw if a page does that too often in a short time.
-// The address then lags until its next change.
-func changeHistory(method string, args ...any) {
-	callback.Try(func() { js.Global().Get("history").Call(method, args...) })
+// The address then lags until its next change. It reports whether the call succeeded.
+func changeHistory(method string, args ...any) bool {
+	return callback.Try(func() { js.Global().Get("history").Call(method, args...) })
 }
 
 // updateHistoryEntry removes the address of a run from the address bar when the page shows another run.

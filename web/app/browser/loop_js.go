@@ -46,6 +46,11 @@ type browser struct {
 	icon                    js.Value // the link element of the tab's icon; null if there is none
 	loadedLabel, shownLabel classroom.TabLabel
 
+	storedEntry       workspace.Work // what the current entry of the history holds
+	entryTimer        js.Func        // calls forgetEntryWrite
+	entryWrites       int            // those that still count
+	hasLeftFirstEntry bool           // so the preview shows another run
+
 	frameCallback  js.Func // for requestAnimationFrame
 	frameRequested bool
 	lastFrameAtMs  float64 // the time of the last animation frame, in ms; 0 after an idle period
@@ -120,6 +125,7 @@ func (b *browser) start(boot js.Value) {
 	b.watchPreferences()
 
 	b.frameCallback = callback.Func(func(args []js.Value) { b.onFrame(args[0].Float()) })
+	b.entryTimer = callback.Func(func([]js.Value) { b.forgetEntryWrite() })
 	for _, w := range workers {
 		w.listen()
 	}
@@ -132,10 +138,7 @@ func (b *browser) show(preview js.Value) {
 	b.listenKeys()
 	b.listenDoubleClicks()
 	b.listenPageHide()
-	if b.embedded == nil {
-		b.listenAddress()
-	}
-	if preview.Truthy() {
+	if preview.Truthy() && !b.hasLeftFirstEntry {
 		b.continuePlayback(preview)
 	}
 	b.frameRequested = false
@@ -165,6 +168,7 @@ func (b *browser) openContent() {
 	b.page.Course.Seed = math.Float64bits(js.Global().Get("Math").Call("random").Float())
 	if !isEmbedded() {
 		b.openInitialAddress()
+		b.listenAddress() // at once, or the page would store its work in an entry to which Back has led meanwhile
 		b.listenFiles()
 		return
 	}
@@ -228,6 +232,9 @@ func (b *browser) onFrame(now float64) {
 	rendered := b.renderIfDue(now)
 	if rendered && !p.IsPlaying() {
 		b.page.Store.SaveRun()
+	}
+	if rendered {
+		b.storeEntrySoon()
 	}
 	// Creating the first painter is slow, so it waits for the next animation frame. It waits only once, because a
 	// slow device renders in every frame.

@@ -46,8 +46,10 @@ func (o *outside) ShowAddress(address string, replace bool) {
 	if replace {
 		replaceAddress("./" + address)
 	} else {
+		o.browser.page.Store.SaveRun()
+		o.browser.storeEntry()
 		changeHistory("pushState", nil, "", withLanguage("./"+address))
-		o.browser.adoptHistoryEntry()
+		o.browser.storedEntry = nil
 	}
 	o.browser.shownAddress = o.browser.currentAddress()
 }

@@ -11,7 +11,7 @@ import (
 	"parley/web/app/workspace"
 )
 
-// A walkthrough is generated, so the tab stores what it was made from: a line for each of these fields, and then the script.
+// A walkthrough is generated, so a history entry holds what it was made from: a line for each of these fields, and then the script.
 const (
 	savedKind    = iota // kindCaptions, kindViolation, or the reason for a stall
 	savedStep           // from 1
@@ -22,9 +22,8 @@ const (
 
 const kindCaptions, kindViolation = "captions", "violation"
 
-// SaveWalkthrough stores the undo history that the open walkthrough has set aside. It returns the text for ResumeWalkthrough,
-// or "" if no walkthrough is open.
-func (c *Course) SaveWalkthrough() string {
+// EncodeWalkthrough returns the text for ResumeWalkthrough, or "" if no walkthrough is open.
+func (c *Course) EncodeWalkthrough() string {
 	l := c.Lesson()
 	if l == nil {
 		return ""
@@ -45,13 +44,10 @@ func (c *Course) SaveWalkthrough() string {
 		return ""
 	}
 
-	if d.hasOwnRun {
-		c.ws.Store.SaveSetAside(d.history)
-	}
 	return strings.Join([]string{kind, strconv.Itoa(l.StepIndex + 1), strconv.FormatInt(int64(end), 10), d.address, d.script}, "\n")
 }
 
-// ResumeWalkthrough opens a walkthrough again at its step, as the page's first run. It reports whether saved holds one.
+// ResumeWalkthrough opens a walkthrough again at its step. It reports whether saved holds one.
 func (c *Course) ResumeWalkthrough(saved string) bool {
 	fields := strings.SplitN(saved, "\n", savedScript+1)
 	if len(fields) <= savedScript {
@@ -62,6 +58,7 @@ func (c *Course) ResumeWalkthrough(saved string) bool {
 	end, _ := strconv.ParseInt(fields[savedEnd], 10, 64)
 	address, _, _ := strings.Cut(fields[savedAddress], share.StepParameter)
 
+	c.ws.LeaveRun()
 	switch goal := (&player.Goal{ComputeUntil: consensus.Time(end) + consensus.Second}); {
 	case address != "" && kind == kindCaptions:
 		c.ws.StartWithLink(address + "&t=m" + fields[savedStep])

@@ -1,6 +1,7 @@
 package share
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -11,12 +12,6 @@ import (
 	"parley/web/app/player"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
-)
-
-// The keys under which this tab stores the origin of its run.
-const (
-	AddressKey = "run.address" // the part of the run's link after the #; "" for a new run
-	ChangedKey = "run.changed" // "yes" if the run was changed after it was opened
 )
 
 // Origin is what a run was opened from: a link, a file, or a scenario that comes with Parley.
@@ -34,8 +29,9 @@ type Origin struct {
 	Title    string
 	Verdict  frame.Verdict
 
-	fromAddressBar bool // the visitor made the run, and Address is the link that was created to share it
-	isVerifying    bool // a request to verify is pending
+	fromAddressBar bool   // the visitor made the run, and Address is the link that was created to share it
+	sharedAs       string // the link that Share has put into the address bar for the unchanged run, or ""
+	isVerifying    bool   // a request to verify is pending
 }
 
 // Scenario returns the name of the scenario that the address opens, or "". It reads the address as the worker does,
@@ -77,26 +73,6 @@ func (s *Share) IsRunChanged() bool {
 
 // Holds reports whether a script is the origin's own, unchanged run.
 func (o *Origin) Holds(script string) bool { return !o.ChangedBeforeReload && o.Script == script }
-
-// StoreOrigin stores for this tab where the run came from, and whether it was changed since then. It writes only
-// new values, because writing is slow.
-func (s *Share) StoreOrigin() {
-	address, changed := "", ""
-	if s.origin != nil && !s.origin.IsFile {
-		address = s.origin.Address
-	}
-	if s.IsRunChanged() {
-		changed = "yes"
-	}
-	if values := [2]string{address, changed}; s.storedOrigin == nil || *s.storedOrigin != values {
-		s.storedOrigin = &values
-		s.storage.Store(AddressKey, address)
-		s.storage.Store(ChangedKey, changed)
-	}
-}
-
-// ForgetStoredOrigin makes the next StoreOrigin write its values, even if they are not new.
-func (s *Share) ForgetStoredOrigin() { s.storedOrigin = nil }
 
 // BeginRun records the origin of a script, which may be nil, and returns the command that opens the script as the player's
 // first run. An unchanged recording is opened by its link, so that the worker verifies it again.
@@ -195,6 +171,10 @@ func (s *Share) linkFragment() string {
 func (s *Share) recordAddressBar(address string) {
 	if o := s.origin; o == nil || s.IsRunChanged() || o.fromAddressBar {
 		s.origin = &Origin{Address: address, fromAddressBar: true, Script: s.player.Sides[0].Script, Title: s.Title}
+	} else {
+		o.sharedAs = address
 	}
-	s.StoreOrigin()
 }
+
+// AddressBar returns what the address bar shows while the run is unchanged.
+func (o *Origin) AddressBar() string { return cmp.Or(o.sharedAs, o.Address) }

@@ -8,19 +8,9 @@ import (
 	"parley/web/texts"
 )
 
-type storage map[string]string
-
-func (s storage) Store(key, value string) bool {
-	s[key] = value
-	return true
-}
-
-func (s storage) Load(key string) string { return s[key] }
-
 func TestARecordingCountsOnlyWhileItIsUnchanged(t *testing.T) {
 	s, b := newShare()
-	kept := storage{}
-	s.storage, s.origin = kept, &Origin{Address: "code", LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
+	s.origin = &Origin{Address: "code", LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
 	s.player.Sides[0].Script = "recorded"
 	s.RecordOpenedRun("Title")
 	for _, script := range []string{"changed", "recorded", "changed", "recorded"} {
@@ -29,11 +19,10 @@ func TestARecordingCountsOnlyWhileItIsUnchanged(t *testing.T) {
 		_, byLink := s.BeginRun(script, s.origin).(frame.OpenLink)
 		s.Verify()
 		answer(s, b.requests, frame.Verdict{State: frame.Stopped})
-		s.StoreOrigin()
 		unchanged := script == "recorded"
-		got := [4]bool{byLink, b.requests > before, s.StopTime() == 9, kept[ChangedKey] == ""}
-		if got != [4]bool{unchanged, unchanged, unchanged, unchanged} || kept[AddressKey] != "code" || s.Title != "Title" {
-			t.Errorf("%s: opened by its link, verified, stopped at its end, kept as unchanged: %v; kept is %v", script, got, kept)
+		got := [4]bool{byLink, b.requests > before, s.StopTime() == 9, !s.IsRunChanged()}
+		if got != [4]bool{unchanged, unchanged, unchanged, unchanged} || s.Origin().Address != "code" || s.Title != "Title" {
+			t.Errorf("%s: opened by its link, verified, stopped at its end, unchanged: %v", script, got)
 		}
 	}
 }
@@ -52,13 +41,12 @@ func TestADifferenceBlamesAnotherVersionOnlyIfThereIsOne(t *testing.T) {
 
 func TestAReloadOpensTheLatestLink(t *testing.T) {
 	s, b := newShare()
-	kept := storage{}
-	s.storage, s.origin = kept, &Origin{Address: "s=minority", ChangedBeforeReload: true}
+	s.origin = &Origin{Address: "s=minority", ChangedBeforeReload: true}
 	for _, code := range []string{"first", "second"} {
 		s.OpenForRun(0, true)
 		answer(s, b.requests, frame.Link{Code: code, FitsInLink: true})
-		if kept[AddressKey] != code+"&t=0s" || kept[ChangedKey] != "" {
-			t.Errorf("after the %s link the tab keeps %v", code, kept)
+		if s.Origin().Address != code+"&t=0s" || s.IsRunChanged() {
+			t.Errorf("after the %s link the origin is %+v", code, s.Origin())
 		}
 	}
 }

@@ -71,10 +71,8 @@ type Share struct {
 	FollowEditor func() EditHandler
 
 	player       *player.Player
-	storage      player.Storage
 	origin       *Origin
 	linkEnd      consensus.Time   // the moment up to which Link holds the run
-	storedOrigin *[2]string       // the address and the change flag that StoreOrigin wrote last; nil: none
 	linksRefused bool             // the server creates no short links
 	isRenewing   bool             // the title has changed, and the links are being made again
 	drafts       map[string]draft // by the link code of the unedited run
@@ -82,7 +80,7 @@ type Share struct {
 }
 
 // New returns the dialog for the run of a player. It is closed at first.
-func New(p *player.Player, storage player.Storage) *Share { return &Share{player: p, storage: storage} }
+func New(p *player.Player) *Share { return &Share{player: p} }
 
 // Side returns the side whose run the links, files and figures hold.
 func (s *Share) Side() *player.Side { return s.player.Sides[s.SideIndex] }

@@ -11,7 +11,7 @@ import (
 	"parley/web/texts"
 )
 
-// browser stands for the worker, the server and the storage of a page. The test decides when they answer.
+// browser stands for the worker and the server of a page. The test decides when they answer.
 type browser struct {
 	Platform
 	player.Port
@@ -27,8 +27,6 @@ func (b *browser) Send(frame.Frame) uint32              { b.requests++; return b
 func (b *browser) Site() string                         { return "https://parley.example" }
 func (b *browser) Server() string                       { return b.Site() }
 func (b *browser) FetchSites(done func([]string, bool)) { done(nil, true) }
-func (b *browser) Store(_, _ string) bool               { return true }
-func (b *browser) Load(string) string                   { return "" }
 
 func (b *browser) AskShortLinks(func(bool)) {}
 
@@ -47,7 +45,7 @@ func (b *browser) Copy(text string, done func(ok bool)) {
 
 func newShare() (*Share, *browser) {
 	b := new(browser)
-	s := New(player.New([]player.Port{b}), b)
+	s := New(player.New([]player.Port{b}))
 	s.Platform = b
 	s.player.ShowRun()
 	return s, b

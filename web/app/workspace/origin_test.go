@@ -81,8 +81,6 @@ func TestUndoAndRedoKeepTheOrigin(t *testing.T) {
 
 func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
 	p := pagetest.LoadAt(t, crashRun, pagetest.Storage{})
-	_, isSaved := p.UnaddressedVersion()
-	pagetest.Expect(t, "an unchanged run is saved", isSaved, false)
 	pagetest.Expect(t, "an unchanged run has no address", p.HasNoAddress(), false)
 
 	p.Pause()
@@ -94,15 +92,13 @@ func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
 	p.Acted(func() { p.RestoreHistoryEntry("", &saved) })
 	comesFrom(p, "after Back", crashRun, true)
 	pagetest.Expect(t, "the moment and the end", [2]consensus.Time{p.Player.T(), p.End()}, [2]consensus.Time{300 * ms, 450 * ms})
-	p.Acted(p.History.Undo)
-	comesFrom(p, "after Undo", figure8, false)
 }
 
 func TestAFileIsNoAddress(t *testing.T) {
 	p := pagetest.LoadAt(t, crashRun, pagetest.Storage{})
 	p.Acted(func() { p.OpenText("nodes 3") })
 	pagetest.Expect(t, "the address bar is cleared", p.HasNoAddress(), true)
-	pagetest.Expect(t, "the address that is kept", p.Stored[share.AddressKey], "")
+	pagetest.Expect(t, "the address that is kept", p.Stored["run.address"], "")
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	saved, _ := workspace.DecodeVersion(p.ShownVersion().Encode())
 	pagetest.Expect(t, "the origin in the browser's history", saved.Origin, nil)
@@ -134,7 +130,7 @@ func TestASharedRunHasAnAddressUntilItIsChanged(t *testing.T) {
 		p.Acted(p.ToggleShare)
 		pagetest.Expect(t, "the run plays behind the dialog", p.Player.IsPlaying(), false)
 		pagetest.Expect(t, "a shared run has no address", p.HasNoAddress(), false)
-		pagetest.Expect(t, "the address that is kept", "#"+p.Stored[share.AddressKey], out.Address)
+		pagetest.Expect(t, "the address that is kept", "#"+p.Stored["run.address"], out.Address)
 		p.ToggleShare()
 		p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	}

@@ -11,6 +11,7 @@ import (
 	"parley/consensus"
 	"parley/live/frame"
 	"parley/web/app/page/pagetest"
+	"parley/web/app/workspace"
 )
 
 // offered describes the open run, and all that Undo and Branches offer.
@@ -32,7 +33,7 @@ func playOn(p *pagetest.Visitor, span consensus.Duration) {
 }
 
 func TestAReloadKeepsUndoAndBranches(t *testing.T) {
-	for seed := range uint64(12) {
+	for seed := range uint64(24) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))
@@ -50,9 +51,10 @@ func TestAReloadKeepsUndoAndBranches(t *testing.T) {
 			}
 
 			for range 60 {
-				switch n, dice := random.IntN(1000), random.IntN(20); {
+				switch n, dice := random.IntN(1000), random.IntN(26); {
 				case dice < 4:
 					both("an action", func(p *pagetest.Visitor) { p.Actions.CrashOrRestart(consensus.NodeID(n%2 + 1)) })
+					both("its disk write", func(p *pagetest.Visitor) { p.Pass(ms) })
 				case dice < 7:
 					both("playing", func(p *pagetest.Visitor) { playOn(p, consensus.Duration(n/10)*ms) })
 				case dice < 10:
@@ -67,6 +69,18 @@ func TestAReloadKeepsUndoAndBranches(t *testing.T) {
 					both("another run", func(p *pagetest.Visitor) { p.OpenFile(fmt.Sprintf("nodes 3\nseed %d\n", n)) })
 				case dice < 16:
 					both("sharing", func(p *pagetest.Visitor) { p.Acted(p.ToggleShare); p.ToggleShare() })
+				case dice < 17:
+					both("another entry", func(p *pagetest.Visitor) {
+						p.Platform.ShowAddress("", workspace.NewHistoryEntry)
+						p.OpenFile(fmt.Sprintf("nodes 4\nseed %d\n", n))
+					})
+				case dice < 19:
+					both("Back", func(p *pagetest.Visitor) { p.Go(-1) })
+				case dice < 21:
+					both("Forward", func(p *pagetest.Visitor) { p.Go(1) })
+				case dice < 24:
+					reloaded = b.Unload(reloaded, n%2 == 0)
+					both("losing a copy", func(*pagetest.Visitor) {})
 				default:
 					reloaded = b.Reload(reloaded)
 					both("a reload", func(*pagetest.Visitor) {})
@@ -92,22 +106,19 @@ func withLongHistory(t testing.TB, padding string) *pagetest.Visitor {
 	return p
 }
 
-func TestAReloadKeepsTheNewestVersionsThatFit(t *testing.T) {
+func TestALongHistoryTakesLittleSpace(t *testing.T) {
 	p := withLongHistory(t, strings.Repeat("x", 30))
-	p.Save()
-	if size := len(p.Stored["run.history"]); size > 1<<20 || size < 1<<19 {
+	if size := len(p.Stored["run.history"]); size > 10_000 {
 		t.Errorf("the history takes %d bytes", size)
 	}
 
-	again, count := pagetest.Load(t, p.Stored), 0
+	again, count := pagetest.Open(t, p), 0
 	for ; again.History.CanUndo(); count++ {
 		p.Acted(p.History.Undo)
 		again.Acted(again.History.Undo)
 		pagetest.Expect(t, "it is the same version", again.Version() == p.Version(), true)
 	}
-	if count < 10 || count >= 32 {
-		t.Errorf("%d versions were kept", count)
-	}
+	pagetest.Expect(t, "the versions that were kept", count, 32)
 }
 
 func BenchmarkClickWithALongHistory(b *testing.B) {
@@ -177,7 +188,7 @@ func TestAWalkthroughSurvivesAReload(t *testing.T) {
 	}
 }
 
-func TestTheAddressCarriesARunThatTheStorageRefuses(t *testing.T) {
+func TestTheEntryHoldsARunThatTheStorageRefuses(t *testing.T) {
 	for name, open := range map[string]func(p *pagetest.Visitor){
 		"the own run": func(p *pagetest.Visitor) { p.Acted(func() { p.Actions.CrashOrRestart(1) }) },
 		"a walkthrough": func(p *pagetest.Visitor) {
@@ -190,9 +201,6 @@ func TestTheAddressCarriesARunThatTheStorageRefuses(t *testing.T) {
 		p.Stored[pagetest.Refuses] = "yes"
 		open(p)
 
-		isReady := false
-		p.Acted(func() { p.PrepareReload(func() { isReady = true }) })
-		pagetest.Expect(t, name+" is ready", isReady, true)
 		pagetest.Expect(t, name, b.Reload(p).ActionsOf(0), p.ActionsOf(0))
 	}
 }
@@ -212,15 +220,131 @@ func TestBackFromALessonsPageKeepsTheBranches(t *testing.T) {
 	pagetest.Expect(t, "after Back", offered(b.LoadEntry(b.Follow(p, "learn/leader-crash"), -1)), want)
 }
 
-func TestAnOutdatedHistoryIsNotTakenForThatOfTheRun(t *testing.T) {
+func TestAPageThatCrashesKeepsItsBranches(t *testing.T) {
 	_, p := newBranchedRun(t)
-	p.Save()
 	p.Acted(p.History.Undo)
 	p.Acted(func() { p.Actions.CrashOrRestart(2) })
+	p.Pause()
+	p.Store.SaveRun()
+	pagetest.Expect(t, "after the crash", offered(pagetest.Load(t, p.Stored)), offered(p))
+}
 
-	crashed := pagetest.Load(t, p.Stored)
-	pagetest.Expect(t, "the actions", crashed.ActionsOf(0), p.ActionsOf(0))
-	pagetest.Expect(t, "the branches", len(crashed.History.Branches()), 0)
+func TestAnEntryNeedsNoStorage(t *testing.T) {
+	b, p := newBranchedRun(t)
+	want := offered(p)
+	clear(p.Stored)
+	p.Stored[pagetest.Refuses] = "yes"
+	pagetest.Expect(t, "after a reload", offered(b.Reload(p)), want)
+}
+
+func TestBackDoesNotBringTheHistoryOfALaterRun(t *testing.T) {
+	b, p := newBranchedRun(t)
+	want := offered(p)
+	p = b.Follow(p, "")
+	p.Acted(func() { p.OpenFile("title Later\nnodes 7\nseed 77\n") })
+	p.Acted(func() { p.Actions.CrashOrRestart(1) })
+
+	p = b.LoadEntry(p, -1)
+	pagetest.Expect(t, "after Back", offered(p), want)
+	for p.History.CanUndo() {
+		p.Acted(p.History.Undo)
+		pagetest.Expect(t, "Undo leads to the later run", strings.Contains(p.Version().Scripts, "Later"), false)
+	}
+}
+
+func TestEachEntryHasItsOwnBranches(t *testing.T) {
+	_, p := newBranchedRun(t)
+	first := offered(p)
+	p.Acted(func() { p.NewRuns.ChooseAlgorithm("multipaxos") })
+	p.Acted(func() { p.Actions.CrashOrRestart(1) })
+	p.Pause()
+	second := offered(p)
+	for range 2 {
+		p.Go(-1)
+		pagetest.Expect(t, "after Back", offered(p), first)
+		p.Go(1)
+		pagetest.Expect(t, "after Forward", offered(p), second)
+	}
+}
+
+func TestForwardReturnsToAWalkthrough(t *testing.T) {
+	_, p := newBranchedRun(t)
+	want := offered(p)
+	p.Acted(func() { p.PlayScenario("raft-without-vote-once") })
+	p.Until("the walkthrough", p.ShowsWalkthrough)
+	p.Acted(func() { p.Course.Lesson().GoTo(1) })
+
+	p.Go(-1)
+	pagetest.Expect(t, "after Back", offered(p), want)
+	p.Go(1)
+	p.Until("the walkthrough after Forward", p.ShowsWalkthrough)
+	pagetest.Expect(t, "the step", p.Course.Lesson().StepIndex, 1)
+	p.Acted(p.Course.Lesson().Offers().Leave)
+	pagetest.Expect(t, "the branches after the walkthrough", len(p.History.Branches()), 2)
+}
+
+func TestARunThatStaysKeepsItsBranches(t *testing.T) {
+	_, p := newBranchedRun(t)
+	p.Pause()
+	want := offered(p)
+	p.Acted(p.ToggleCompare)
+	p.Acted(p.ToggleCompare)
+	pagetest.Expect(t, "after a comparison", offered(p), want)
+}
+
+func TestARefusedLinkChangesNothing(t *testing.T) {
+	for name, prepare := range map[string]func(p *pagetest.Visitor){
+		"after Undo":      func(p *pagetest.Visitor) { p.History.Undo() },
+		"in a comparison": func(p *pagetest.Visitor) { p.ToggleCompare() },
+	} {
+		_, p := newBranchedRun(t)
+		p.Acted(func() { prepare(p) })
+		p.Pause()
+		want := offered(p)
+
+		p.Acted(func() {
+			p.OpenAddress("1AbC")
+			p.OpenAddress("s=nothing")
+		})
+		pagetest.Expect(t, name, offered(p), want)
+	}
+}
+
+func TestBackReturnsToTheMomentOfALink(t *testing.T) {
+	_, p := newBranchedRun(t)
+	p.Acted(p.ToggleShare)
+	p.ToggleShare()
+	p.Acted(func() { p.Seek(20 * ms) })
+	want := offered(p)
+
+	p.Acted(func() { p.NewRuns.ChooseAlgorithm("multipaxos") })
+	p.Go(-1)
+	pagetest.Expect(t, "after Back", offered(p), want)
+}
+
+func TestUndoKeepsATitle(t *testing.T) {
+	_, p := newAuthor(t)
+	p.Acted(func() { p.OpenFile("title Earlier\nnodes 3\n") })
+	p.Acted(func() { p.OpenFile("nodes 3\n") })
+	p.Acted(func() { p.Actions.CrashOrRestart(1) })
+	p.Acted(p.ToggleShare)
+	p.Acted(func() { p.SetRunTitle("Mine") })
+	p.Acted(p.ToggleShare)
+
+	p.Acted(p.History.Undo)
+	pagetest.Expect(t, "the title and the actions", p.Share.Title+p.ActionsOf(0), "Mine")
+	p.Acted(p.History.Undo)
+	pagetest.Expect(t, "the title of another run with that setup", p.Share.Title, "Earlier")
+}
+
+// Commit 77df648d3 stored its history in another form, and a number in each entry.
+func TestATabOfAnEarlierCommitFindsItsRun(t *testing.T) {
+	const script = "nodes 3\nat 10ms crash n1\n"
+	p := pagetest.Load(t, pagetest.Storage{
+		"run.script": script, "run.cursor": "20000000", "run.frontier": "20000000", "run.playing": "no",
+		"run.history": "9f3c open\t0\nundo\t0\t\"\"\t\"nodes 3\\n\"\t\"\"\t\"\"\t\"0\"\t\"0\"\t\"0\"\t\"idle\"\t\"\"\t\"\"\n",
+	})
+	pagetest.Expect(t, "the run", p.ActionsOf(0)+" at "+p.Moment(), "crash n1 at 20 of 20, paused")
 }
 
 func TestATitleThatNoScriptCanHoldIsRefused(t *testing.T) {

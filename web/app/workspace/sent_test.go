@@ -108,12 +108,9 @@ func TestBackBeforeItIsOpen(t *testing.T) {
 		p.Until("a leader", p.Leads)
 		p.Pause()
 		p.Acted(func() { p.Actions.CrashOrRestart(1) }) // so that it is no address's run
-		saved, isSaved := p.UnaddressedVersion()
+		saved := p.ShownVersion()
 		script, cursor := p.Side().Script, p.Player.T()
 		state := p.Screen().Top.Headline
-		if !isSaved {
-			t.Fatal("there is nothing to return to")
-		}
 		p.OpenAddress(address)
 		if p.Player.Phase() == player.Running {
 			t.Fatal("it is open at once: this test tests nothing")

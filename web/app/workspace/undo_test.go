@@ -69,10 +69,9 @@ func TestUndoEndsAndRestoresAComparison(t *testing.T) {
 func TestAReloadOffersThePreviousRun(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)
 	p.Keys("1 c")
-	pagetest.Expect(t, "a reload offers the same run without the crash", pagetest.Open(t, p).History.CanUndo(), false)
+	pagetest.Expect(t, "the notice for the same run without the crash", pagetest.Open(t, p).Notices(), "")
 	p.JumpTo(70 * ms)
 	p.Acted(p.NewRuns.Start)
-	p.Keys("2 c 3 c")
 	p = pagetest.Open(t, p)
 	pagetest.Expect(t, "the notice", p.Notices(), "Your previous run is saved too.")
 	p.PressNotice("Back to the previous run")

@@ -7,7 +7,9 @@ import (
 )
 
 // An encoded History has a line for each version: its role, the number of its branch, its last action, and the version
-// itself, separated by tabs. The newest come first. Requests that wait for a client are left out.
+// itself, separated by tabs. The newest come first. Requests that wait for a client are left out. Each recording is written
+// as its difference from that of the same side in the line before, because the history is stored after every action.
+// The first line refers to a base: recordings that are stored with the history, if any.
 const (
 	roleUndo    = "undo"
 	roleRedo    = "redo"
@@ -19,7 +21,7 @@ const (
 const historyBytesMax = 1 << 20
 
 // Encode returns the newest versions of Undo, Redo and the branches that fit into historyBytesMax.
-func (h *History) Encode() string {
+func (h *History) Encode(base ...string) string {
 	// The number of a branch is its index, plus branchesMax for each run before its own. A version without one has -1.
 	var runs []*[]Version
 	numberOf := func(b branchID) string {
@@ -35,12 +37,19 @@ func (h *History) Encode() string {
 	var text strings.Builder
 	text.WriteString(roleOpenRun + "\t" + numberOf(h.branch) + "\n")
 	isFull := false
+	var previous [2]string
+	copy(previous[:], base)
 	write := func(role string, versions []Version, age int) {
 		if isFull || age >= len(versions) || versions[len(versions)-1-age].Goal == nil {
 			return
 		}
 		v := versions[len(versions)-1-age]
-		line := role + "\t" + numberOf(v.branch) + "\t" + strconv.Quote(v.lastAction) + "\t" + v.Encode() + "\n"
+		changedLink := v.changedLink()
+		v.Scripts = slices.Clone(v.Scripts)
+		for side, script := range v.Scripts {
+			v.Scripts[side], previous[side] = difference(previous[side], script), script
+		}
+		line := role + "\t" + numberOf(v.branch) + "\t" + strconv.Quote(v.lastAction) + "\t" + v.encode(changedLink) + "\n"
 		if isFull = text.Len()+len(line) > historyBytesMax; !isFull {
 			text.WriteString(line)
 		}
@@ -61,6 +70,36 @@ func (h *History) Encode() string {
 	return text.String()
 }
 
+// difference returns the numbers of bytes at the start and at the end that a text shares with an earlier one, and the rest.
+func difference(earlier, text string) string {
+	limit := min(len(earlier), len(text))
+	start, end := 0, 0
+
+	// Comparing blocks is many times faster than comparing bytes, which only find the exact places.
+	for _, step := range [...]int{512, 16, 1} {
+		for start+step <= limit && earlier[start:start+step] == text[start:start+step] {
+			start += step
+		}
+	}
+	for _, step := range [...]int{512, 16, 1} {
+		for start+end+step <= limit && earlier[len(earlier)-end-step:][:step] == text[len(text)-end-step:][:step] {
+			end += step
+		}
+	}
+	return strconv.Itoa(start) + " " + strconv.Itoa(end) + " " + text[start:len(text)-end]
+}
+
+// applyDifference is the inverse of difference. It reports whether the difference is well formed.
+func applyDifference(earlier, difference string) (text string, ok bool) {
+	fields := append(strings.SplitN(difference, " ", 3), "", "")
+	start, startErr := strconv.ParseUint(fields[0], 10, 30)
+	end, endErr := strconv.ParseUint(fields[1], 10, 30)
+	if startErr != nil || endErr != nil || int(start+end) > len(earlier) {
+		return "", false
+	}
+	return earlier[:start] + fields[2] + earlier[len(earlier)-int(end):], true
+}
+
 // numberedTips returns the latest version of each branch of a run, with that branch. A new branch begins as a copy of another.
 func (b branchID) numberedTips() []Version {
 	tips := slices.Clone(*b.tips)
@@ -70,8 +109,8 @@ func (b branchID) numberedTips() []Version {
 	return tips
 }
 
-// Decode replaces the history with one that Encode returned. It skips malformed lines.
-func (h *History) Decode(text string) {
+// Decode replaces the history with one that Encode returned for the same base. It skips malformed lines.
+func (h *History) Decode(text string, base ...string) {
 	type entry struct {
 		role    string
 		branch  int
@@ -80,11 +119,17 @@ func (h *History) Decode(text string) {
 	var entries []entry
 	var numbers []int
 	tipOf := map[int]Version{}
+	var previous [2]string
+	copy(previous[:], base)
 
 	for line := range strings.SplitSeq(text, "\n") {
 		fields := append(strings.SplitN(line, "\t", 4), "", "", "")
 		number, err := strconv.Atoi(fields[1])
 		v, ok := DecodeVersion(fields[3])
+		for side := 0; ok && side < len(v.Scripts); side++ {
+			v.Scripts[side], ok = applyDifference(previous[side], v.Scripts[side])
+			previous[side] = v.Scripts[side]
+		}
 		if err != nil || !ok && fields[0] != roleOpenRun {
 			continue
 		}

@@ -41,7 +41,7 @@ function findLinked() {
 
 function storedRun(key) {
     try {
-        return sessionStorage.getItem(`parley.run.${key}`);
+        return history.state?.[`run.${key}`] ?? sessionStorage.getItem(`parley.run.${key}`);
     } catch {
         return null; // storage may be forbidden
     }

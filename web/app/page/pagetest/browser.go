@@ -3,6 +3,7 @@ package pagetest
 import (
 	"maps"
 	"slices"
+	"strings"
 	"strconv"
 	"testing"
 
@@ -73,6 +74,18 @@ func (b *Browser) Close(p *Visitor) {
 // Reload reloads a tab, and returns its new page.
 func (b *Browser) Reload(p *Visitor) *Visitor { return b.LoadEntry(p, 0) }
 
+// Unload is like Reload, but the browser loses one of the two copies of the tab's work: its storage, as Firefox does,
+// or the state of its history entry, as Chromium does.
+func (b *Browser) Unload(p *Visitor, losesStorage bool) *Visitor {
+	return b.replacePage(p, func() {
+		if losesStorage {
+			maps.DeleteFunc(p.Stored, func(key, _ string) bool { return strings.HasPrefix(key, "run.") })
+		} else {
+			p.history.entries[p.history.index].work = nil
+		}
+	})
+}
+
 // Follow opens an address as a new page in the same tab, and returns that page.
 func (b *Browser) Follow(p *Visitor, address string) *Visitor {
 	h := p.history
@@ -82,9 +95,15 @@ func (b *Browser) Follow(p *Visitor, address string) *Visitor {
 
 // LoadEntry is like [Visitor.Go] for a history entry of another page, which it loads and returns.
 func (b *Browser) LoadEntry(p *Visitor, by int) *Visitor {
+	return b.replacePage(p, func() { p.history.index += by })
+}
+
+// replacePage closes the page of a tab, calls meanwhile, and loads the current entry of the tab's history.
+func (b *Browser) replacePage(p *Visitor, meanwhile func()) *Visitor {
 	p.Save()
-	p.history.index += by
+	p.history.Store(p.Page)
 	b.Close(p)
+	meanwhile()
 	b.load(NewVisitor(p.T, p.Stored), p.history)
 	b.Pump()
 	return b.Tabs[len(b.Tabs)-1]
@@ -126,6 +145,9 @@ func (b *Browser) turn() (busy bool) {
 		busy = p.turn() || busy
 		if p.history != nil && p.HasNoAddress() {
 			p.history.Show(p.Page, "", true /* replace */)
+		}
+		if p.history != nil {
+			p.history.entries[p.history.index].work = p.HistoryEntry()
 		}
 	}
 

@@ -18,7 +18,7 @@ type History struct {
 
 type historyEntry struct {
 	address string
-	number  int
+	work    workspace.Work
 }
 
 // NewHistory returns the history of a tab that was opened at an address.
@@ -32,16 +32,22 @@ func (h *History) Address() string { return h.entries[h.index].address }
 // Load starts a new page at the current entry.
 func (h *History) Load(p *page.Page) {
 	entry := &h.entries[h.index]
-	entry.number = p.SwitchHistoryEntry(entry.number)
 	entry.address = p.Classroom.TakeOwnerKey(entry.address)
-	p.StartWith(entry.address)
+	p.StartAtEntry(entry.address, entry.work)
+}
+
+// Store writes the page's work to the current entry.
+func (h *History) Store(p *page.Page) {
+	p.Store.SaveRun()
+	h.entries[h.index].work = p.HistoryEntry()
 }
 
 // Show implements ShowAddress for a page.
 func (h *History) Show(p *page.Page, address string, replace bool) {
 	if !replace {
+		h.Store(p)
 		h.index++
-		h.entries = append(h.entries[:h.index], historyEntry{number: p.SwitchHistoryEntry(0)})
+		h.entries = append(h.entries[:h.index], historyEntry{})
 	}
 	h.entries[h.index].address = strings.TrimPrefix(address, "#")
 }
@@ -50,9 +56,9 @@ func (h *History) Show(p *page.Page, address string, replace bool) {
 func (h *History) Go(p *page.Page, by int) {
 	if i := h.index + by; i >= 0 && i < len(h.entries) {
 		from := h.Address()
+		h.Store(p)
 		h.index = i
-		h.entries[i].number = p.SwitchHistoryEntry(h.entries[i].number)
-		p.ShowHistoryEntry(from, h.Address())
+		p.ShowHistoryEntry(from, h.Address(), h.entries[i].work)
 	}
 }
 

@@ -75,7 +75,7 @@ func TestBackFromALinkReturnsToTheOwnRun(t *testing.T) {
 	p = b.Reload(p)
 	Expect(t, "after Back to the kept page, and a reload", p.Version(), own)
 
-	// A page that crashes does not save its history entry.
+	// A page that crashes gets no notice.
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	b.load(NewVisitor(t, p.Stored), p.history)
 	b.Pump()
