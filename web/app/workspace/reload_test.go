@@ -229,6 +229,26 @@ func TestAPageThatCrashesKeepsItsBranches(t *testing.T) {
 	pagetest.Expect(t, "after the crash", offered(pagetest.Load(t, p.Stored)), offered(p))
 }
 
+func TestAPageThatCrashesWhilePlayingKeepsItsMoment(t *testing.T) {
+	b, p := newBranchedRun(t)
+	p.Player.Play()
+	again := b.Crash(p, func() {
+		p.Until("the time passing", func() bool { return p.Player.T() > 200*ms })
+		p.Store.SaveRun()
+	})
+	pagetest.Expect(t, "the moment", again.Player.T(), p.Player.T())
+}
+
+func TestBackToAnEntryWithoutWorkFindsThatOfTheTab(t *testing.T) {
+	_, p := newBranchedRun(t)
+	p.Pause()
+	p.Store.SaveRun()
+	want := offered(p)
+	p.Acted(func() { p.Course.Enter("learn/leader-crash") })
+	p.Acted(func() { p.ShowHistoryEntry("learn/leader-crash", "", nil) })
+	pagetest.Expect(t, "after Back", offered(p), want)
+}
+
 func TestAnEntryNeedsNoStorage(t *testing.T) {
 	b, p := newBranchedRun(t)
 	want := offered(p)

@@ -14,7 +14,7 @@ export async function checkForUpdate(url) {
     const response = dialog && (await fetch(url, {method: "HEAD", cache: "no-store"}).catch(() => {}));
     if (response && isMissing(response) && !dialog.open) {
         dialog.onkeydown = (event) => event.stopPropagation(); // the playground has its own uses for keys
-        dialog.querySelector(".main").onclick = () => location.reload(); // the playground saves its run on pagehide
+        dialog.querySelector(".main").onclick = () => location.reload(); // the playground has saved its run
         dialog.showModal();
     }
 }

@@ -56,7 +56,7 @@ type Check struct {
 	maxEvents int
 }
 
-// New returns a Check of a valid recording. It runs at most maxEvents events (0: EventsMax). The
+// New returns a Check of a valid recording. It runs at most maxEvents events (0: as many as a run can have). The
 // algorithm of config may have a different epoch than the recording; then the run will probably differ.
 // The error is written for the user.
 func New(recording *replay.Recording, config sim.Config, maxEvents int) (*Check, error) {
@@ -144,7 +144,7 @@ func (v Verdict) Sentence() string {
 }
 
 // Record runs a valid script up to time end and returns its recording, without later actions and
-// markers. It refuses a run with more than maxEvents events (0: EventsMax). The error is written for the user.
+// markers. It refuses a run with more than maxEvents events (0: as many as a run can have). The error is written for the user.
 func Record(script scenario.Script, config sim.Config, end consensus.Time, maxEvents int) (replay.Recording, error) {
 	script.CutAfter(end)
 	recording := replay.Recording{Epochs: config.Epochs(), Script: script, End: end, KnownDigits: replay.DigestDigits}

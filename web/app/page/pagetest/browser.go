@@ -3,8 +3,8 @@ package pagetest
 import (
 	"maps"
 	"slices"
-	"strings"
 	"strconv"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -84,6 +84,19 @@ func (b *Browser) Unload(p *Visitor, losesStorage bool) *Visitor {
 			p.history.entries[p.history.index].work = nil
 		}
 	})
+}
+
+// Crash ends the page of a tab without notice, and loads it again. Its history entry is as it was when playing began.
+func (b *Browser) Crash(p *Visitor, play func()) *Visitor {
+	p.history.Store(p.Page)
+	entry := p.history.entries[p.history.index]
+	play()
+
+	b.Close(p)
+	p.history.entries[p.history.index] = entry
+	b.load(NewVisitor(p.T, p.Stored), p.history)
+	b.Pump()
+	return b.Tabs[len(b.Tabs)-1]
 }
 
 // Follow opens an address as a new page in the same tab, and returns that page.
