@@ -24,8 +24,6 @@ const pageTimeout = 3 * Second
 
 var errNoSuchStep = errors.New("the room's lesson has no such step")
 
-func (r *Room) isLessonRunning() bool { return r.inLesson() && !r.lessonEnded }
-
 // hasLessonLeader reports whether an owner is connected whose page can lead the lesson.
 func (r *Room) hasLessonLeader() bool {
 	return slices.ContainsFunc(r.members, func(m *member) bool { return m.isOwner && m.conn != nil && !m.lacksLesson })

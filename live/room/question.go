@@ -36,6 +36,7 @@ type questions struct {
 	readingUntil    RealTime                 // until then the members read the text of that step; 0: they do not
 	deadline        RealTime                 // when the World continues without answers; 0: it is not waiting
 	excusedDeadline RealTime                 // until when the World also waits for excused members, see waitsForExcused
+	skippableAt     RealTime                 // from then on an owner may end the time for answers; not stored, because it is so near
 	quietUntil      RealTime                 // until then there are no questions about log entries, which can be very frequent
 	roles           [NodesMax]uint8          // the present role of each node, by NodeID-1
 	campaignTerms   [NodesMax]consensus.Term // the term in which each node has last asked for votes, by NodeID-1
@@ -380,7 +381,7 @@ func (r *Room) survivalQuestion(a *scenario.Action) *question {
 	return nil
 }
 
-// addQuestion adds a question, if anybody is there to answer it.
+// addQuestion adds a question, if anybody is there to answer it. The results of a lesson are final after its last step.
 func (r *Room) addQuestion(q question) {
 	questions := &r.questions
 	noneOpen := !slices.ContainsFunc(questions.list, func(old question) bool { return old.Open })
@@ -390,7 +391,7 @@ func (r *Room) addQuestion(q question) {
 		forOtherNode := old.Kind == frame.QuestionWillAccept && old.Node != q.Node
 		return old.Kind == q.Kind && finished && !old.outlastsNext && (!forOtherNode || noneOpen)
 	})
-	if r.unattended || len(questions.list) >= frame.QuestionsMax {
+	if r.unattended || r.lessonEnded || len(questions.list) >= frame.QuestionsMax {
 		return
 	}
 	questions.lastNumber++

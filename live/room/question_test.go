@@ -543,6 +543,7 @@ func TestAStepStopsAtAQuestion(t *testing.T) {
 	if ada.head.Time != 11*consensus.Millisecond-1 || ada.asked.MillisLeft == 0 {
 		t.Fatalf("the steps end at %v, with the questions %+v", ada.head.Time, ada.asked)
 	}
+	l.until(repeatedPressTime)
 	ada.conduct(frame.Step, 0, 0)
 	l.until(Second)
 	if ada.head.Time != 11*consensus.Millisecond || ada.asked.MillisLeft != 0 {

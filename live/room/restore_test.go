@@ -45,7 +45,7 @@ func TestARoomOutlivesItsRun(t *testing.T) {
 				}
 				l.until(Second)
 				got := ben.room
-				isKept := got.Locked && got.Code == code && len(got.Members) == 5 && len(got.EarlierRuns) == 1
+				isKept := got.Locked && got.Code == code && len(got.Members) == 5 && len(got.EarlierRuns) == 2 && got.EarlierRuns[1] == frame.Earlier{Number: 2}
 				if !isKept || got.State != frame.Lobby || !got.Restarted || got.RunNumber != 3 || failures != 1 {
 					t.Fatalf("after %d failed replays, the room is %+v", failures, got)
 				}
@@ -114,7 +114,7 @@ func TestALongRunKeepsEarlierRuns(t *testing.T) {
 	ada := l.newTab("Ada", l.owner)
 	ada.connect()
 	ada.conduct(frame.SetPace, 0, uint64(100*consensus.Millisecond))
-	for run, want := range []int{1, 2, 2, 3} {
+	for run, isKept := range []bool{true, true, false, true} {
 		ada.conduct(frame.Play, 0, 0)
 		l.until(3 * Second)
 		for i := 0; run == 2 && i < 3500; i++ {
@@ -124,8 +124,8 @@ func TestALongRunKeepsEarlierRuns(t *testing.T) {
 
 		ada.ask(frame.Load{Script: script})
 		l.until(3 * Second)
-		if got := len(ada.room.EarlierRuns); got != want {
-			t.Fatalf("after run %d, there are %d earlier runs, want %d", run+1, got, want)
+		if got := ada.room.EarlierRuns; len(got) != run+1 || (got[run].Title != "") != isKept {
+			t.Fatalf("after run %d, the earlier runs are %+v", run+1, got)
 		}
 	}
 }

@@ -174,7 +174,7 @@ func (r *Room) broadcastResults() {
 	r.dirty = true // what members have seen must be stored
 }
 
-// sendFinalResults closes all questions and sends their results, before the run is replaced or the room ends.
+// sendFinalResults closes all questions and sends their results, before the run is replaced, or its lesson or the room ends.
 func (r *Room) sendFinalResults() {
 	for i := range r.questions.list {
 		r.questions.list[i].abandon()

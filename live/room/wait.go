@@ -29,6 +29,9 @@ const reconnectGrace = 5 * Second
 // excusedWait is the time for the answers of excused members, if the World waits for them (see waitsForExcused).
 const excusedWait = 8 * Second
 
+// repeatedPressTime is how long after a countdown has begun an owner's Play or Step is taken to be meant for what came before.
+const repeatedPressTime = 2 * Second
+
 // excusedWaitRate limits how often active guests have to wait for excused members at a question about the run.
 var excusedWaitRate = limit.Rate{Burst: 3, Every: int64(Minute)}
 
@@ -222,6 +225,7 @@ func (r *Room) startAnswerTimer(now RealTime) {
 	} else {
 		r.setAnswerDeadline(now + excusedWait)
 	}
+	r.questions.skippableAt = now + repeatedPressTime
 }
 
 // waitsForExcused reports whether the World waits for the excused members among those who are asked. Without such waits,
@@ -256,7 +260,7 @@ func (r *Room) setExcused(m *member, excused bool) {
 
 // setAnswerDeadline starts the time for answers, or ends it if the deadline is 0.
 func (r *Room) setAnswerDeadline(deadline RealTime) {
-	r.questions.deadline = deadline
+	r.questions.deadline, r.questions.skippableAt = deadline, 0
 	r.questions.changed = true
 	r.resetTarget()
 }

@@ -208,8 +208,9 @@ func TestTheWaitForAnswersEnds(t *testing.T) {
 		"she is an owner": {waits: Second, before: func(_ *lab, ada, fay *tab) {
 			ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: fay.joined.Member})
 		}},
-		"the owner plays":  {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
-		"the owner pauses": {waits: whole + 30*Second, excused: true, then: pauseFor30Seconds},
+		"the owner plays":         {then: func(l *lab, ada, _ *tab) { l.until(Second); ada.conduct(frame.Play, 0, 0) }, waits: 2 * Second, excused: true},
+		"the owner plays at once": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: whole, excused: true},
+		"the owner pauses":        {waits: whole + 30*Second, excused: true, then: pauseFor30Seconds},
 		"she leaves during a pause": {waits: whole + 30*Second, then: func(l *lab, ada, fay *tab) {
 			ada.conduct(frame.Pause, 0, 0)
 			l.pump()
@@ -225,8 +226,9 @@ func TestTheWaitForAnswersEnds(t *testing.T) {
 			fay.lose()
 			pauseFor30Seconds(l, ada, fay)
 		}},
-		"the owner plays while she is away": {waits: Second, then: func(_ *lab, ada, fay *tab) {
+		"the owner plays while she is away": {waits: 2 * Second, then: func(l *lab, ada, fay *tab) {
 			fay.lose()
+			l.until(Second)
 			ada.conduct(frame.Play, 0, 0)
 		}},
 	} {
@@ -383,7 +385,7 @@ func TestWhoMissesAQuestion(t *testing.T) {
 		missed       bool
 	}{
 		"she is silent":       {missed: true},
-		"the owner continues": {then: func(_ *lab, ada, _, _ *tab) { ada.conduct(frame.Play, 0, 0) }},
+		"the owner continues": {then: func(l *lab, ada, _, _ *tab) { l.until(Second); ada.conduct(frame.Play, 0, 0) }},
 		"she lacks the text":  {before: func(_ *lab, _, fay, _ *tab) { fay.conduct(frame.SetLacksLesson, 0, 1) }},
 		"she is away briefly": {then: func(l *lab, _, fay, _ *tab) { fay.lose(); l.until(3 * Second); fay.connect() }},
 		"she comes late": {

@@ -211,6 +211,13 @@ func (c *classroom) getReply(i int, f frame.Frame) frame.Frame {
 	return reply
 }
 
+// skipQuestion closes the open question of a playing room. A room ignores that in the first seconds of the countdown.
+func (c *classroom) skipQuestion() {
+	c.Helper()
+	time.Sleep(2 * time.Second)
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
+}
+
 // playAtPace starts the run, at a pace in virtual time per second.
 func (c *classroom) playAtPace(pace consensus.Duration) {
 	c.Helper()

@@ -101,7 +101,7 @@ func checkSecretAnswers(t *testing.T, c *classroom) {
 			t.Errorf("while the question is open, bot %d sees the answer %d, want %d", i+1, got, want)
 		}
 	}
-	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play}) // closes the question
+	c.skipQuestion()
 	c.waitUntil(2, func(v *bot.View) bool { q := lessonQuestion(v); return !q.Open && q.Given[0].Choice == choice })
 	c.checkSameRun()
 }

@@ -500,7 +500,7 @@ func (c *classroom) restartAfterAMissedQuestion() {
 		return v.Questions.MillisLeft > 0 && slices.ContainsFunc(v.Questions.List, func(q frame.Question) bool { return q.Index == lessonStep })
 	})
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play}) // ends the pause
-	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play}) // closes the question
+	c.skipQuestion()
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Members[firstGuest].Excused })
 	c.restartRelay(reconnectAtOnce)
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
