@@ -112,3 +112,19 @@ func TestExtendedClassPlays(t *testing.T) {
 	fay.WaitText("#card .hints", "fay=1: acknowledged")
 	c.rest()
 }
+
+func TestExtendedAStudentIsOfferedNoSettings(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	c := newClass(t, "nodes 3\n", serve)
+	c.do(frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayControlNode)})
+	student := join(t, c.server, "/r/"+c.room, "Student", "join N1")
+	c.do(frame.Conduct{Verb: frame.Play})
+	student.Click("#tab-settings")
+	const usable = `document.querySelectorAll(".dials :is(input, select, [data-preset]):enabled:not(#hurry)").length`
+	student.WaitFor("#dial-latency")
+	student.Wait(usable + ` === 0`)
+
+	c.do(frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayAct)})
+	student.Wait(usable + ` > 0`)
+}

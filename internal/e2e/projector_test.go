@@ -162,3 +162,21 @@ func (h *hall) look(what, state string, answerCount int) {
 		}
 	}
 }
+
+func TestExtendedProjectorShowsAllOfALongAddress(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	for _, p := range newHall(t).projectors {
+		p.WaitText(".card .told", "-addr") // On loopback, the card has advice in place of the address.
+		isCutOff := Eval[bool](p, `(() => {
+			const told = document.querySelector(".card .told");
+			told.innerHTML = "<p><b>192.168.178.123:8080/join</b></p>";
+			const text = document.createRange();
+			text.selectNodeContents(told);
+			return text.getBoundingClientRect().right > told.closest(".card").getBoundingClientRect().right;
+		})()`)
+		if isCutOff {
+			t.Error("the address is wider than its card")
+		}
+	}
+}

@@ -52,12 +52,17 @@ func (mode *roomMode) leadLesson() {
 	}
 
 	// In a run that an owner has changed, the remaining steps may never come.
-	if step > len(progress.steps) || mode.wasActedOn && now > progress.scriptEnd {
+	playsOn := room.Status.State == frame.Playing && wait == frame.NoLessonWait && !room.Side().Run.Head().Manual
+	isStalled := playsOn && room.Side().Head.State == frame.Idle && step > len(progress.places)
+	if step > len(progress.steps) || mode.wasActedOn && (now > progress.scriptEnd || isStalled) {
 		mode.sendOnce(&progress.leading.lastExpectation, frame.Conduct{Verb: frame.EndLesson, Value: uint64(room.Status.RunNumber)})
 		return
 	}
 
 	due := progress.dueTime(step, asksFirst)
+	if due != 0 && !hasPassed(due, now) {
+		due = max(due, now)
+	}
 	if due < now || due == progress.leading.missedTime {
 		due = 0
 	}

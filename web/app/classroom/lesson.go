@@ -55,23 +55,33 @@ func (mode *roomMode) updateLesson(f frame.Frame) {
 		mode.switchLesson(room.Status.Lesson)
 	}
 	mode.reportLessonFailure(hasJoined)
+	if q, ok := f.(frame.Questions); ok && q.LessonWait == frame.WaitsForOwner { // a relay can lose a request and keep the connection
+		progress.leading = lessonLeading{}
+	}
 	switch f.(type) {
 	case frame.Opened:
 		*progress = roomLesson{lessonRun: progress.lessonRun, fetchFailed: progress.fetchFailed}
 		mode.openedRun = room.Status.RunNumber
 	case frame.Joined: // requests may have been lost with the last connection
 		progress.leading = lessonLeading{}
-	case frame.Head, frame.Questions, nil:
+	case frame.Head, frame.Questions, frame.ResponsesChecked, nil:
 		progress.framesSinceSearch++
 		hasRun := mode.ws.Player.Phase() == player.Running && mode.openedRun == room.Status.RunNumber
 		if len(progress.steps) == 0 || !hasRun {
 			return
 		}
+
+		// "No answer was wrong" is true of every response that has not been checked. A hidden tab doesn't ask by rendering.
+		if side := room.Side(); !side.Run.AllResponsesChecked() {
+			side.RequestVerdict()
+			return
+		}
 		lacksText := progress.shownStep < max(1, int(room.Questions.LessonStep))
-		if room.IsOwner() || lacksText || progress.framesSinceSearch >= framesPerSearch {
+		lacksAnswer := len(progress.places) < room.LastAskedStep()
+		if room.IsOwner() || lacksText || lacksAnswer || progress.framesSinceSearch >= framesPerSearch {
 			progress.findSteps(room)
 		}
-		if room.IsOwner() && room.IsConnected() {
+		if room.IsOwner() && room.IsConnected() && room.Status.IsLessonRunning() {
 			mode.leadLesson()
 		}
 	}
@@ -161,11 +171,14 @@ func (l *roomLesson) findSteps(r *live.Room) {
 
 // passedSteps returns the number of steps that have ended before now.
 func (l *roomLesson) passedSteps(now consensus.Time) (count int) {
-	for count < len(l.places) && nonZeroStopTime(l.places[count].End) < now {
+	for count < len(l.places) && hasPassed(nonZeroStopTime(l.places[count].End), now) {
 		count++
 	}
 	return count
 }
+
+// hasPassed reports whether the run has gone on from a moment. The nanosecond that each action adds there does not count.
+func hasPassed(moment, now consensus.Time) bool { return moment+consensus.Microsecond < now }
 
 // fetchLessonRun fetches a run of a lesson. done gets its steps and its script, or the reason for a failure.
 func (c *Classroom) fetchLessonRun(name string, done func(found lessonRun, script, why string)) {
@@ -222,17 +235,12 @@ func (l *lessonRun) skipTasks(step int) int {
 	return step
 }
 
-// hasMoreSteps reports whether the lesson has steps that were not shown yet.
-func (l *roomLesson) hasMoreSteps() bool {
-	return l.name != "" && (len(l.steps) == 0 || l.skipTasks(l.shownStep+1) <= len(l.steps))
-}
-
 // NextInCourse returns the run that follows in the course, and the label of the button that starts it. That is the lesson's
 // next run, or else the next lesson. Both are "" until the current run has ended, and at the end of the course.
 func (c *Classroom) NextInCourse() (name, label string) {
 	mode := c.ws.Mode.(*roomMode)
 	progress := &mode.lesson
-	if len(progress.steps) == 0 || progress.hasMoreSteps() && mode.room.Side().Head.Time < progress.scriptEnd {
+	if len(progress.steps) == 0 || mode.room.Status.IsLessonRunning() {
 		return "", ""
 	}
 	if next := progress.runIndex + 1; next < len(progress.runNames) {

@@ -351,7 +351,11 @@ func TestAPageNamesItsStopAgainIfTheRelayWaitsElsewhere(t *testing.T) {
 	r.Owns()
 	r.Say(frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2})
 	r.LessonRequests()
-	waits := frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2, LessonWait: frame.WaitsForOwner}
+	waits := frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2, LessonWait: frame.WaitsForPage}
 	r.Say(waits, waits)
 	pagetest.Expect(t, "the requests", r.LessonRequests(), "expect 600ms; ")
+
+	waits.LessonWait = frame.WaitsForOwner
+	r.Say(waits)
+	pagetest.Expect(t, "the requests once the relay has given up", r.LessonRequests(), "expect 600ms; ")
 }

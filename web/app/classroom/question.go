@@ -79,9 +79,8 @@ func (mode *roomMode) stepQuestion(stepNumber int, closed bool) lesson.Question 
 	if !mode.hasQuestion(stepNumber) {
 		return lesson.Question{}
 	}
-	s, steps := mode.room.Side(), mode.lesson.steps[:stepNumber]
-	places, _ := lesson.Locate(steps, &s.Run, s.Head.Time)
-	revealed := closed && len(places) == stepNumber
+	s, steps, places := mode.room.Side(), mode.lesson.steps, mode.lesson.places
+	revealed := closed && len(places) >= stepNumber
 	if !revealed {
 		places = mode.placesUpTo(stepNumber)
 	}

@@ -14,10 +14,10 @@ import (
 )
 
 // followRuns notes which runs this tab has seen the end of. The room sends a run's last results before it announces the
-// next run or its own end, so a tab has them all if it was an owner's, and connected, at that moment.
+// end of its lesson, the next run or its own end, so a tab has them all if it was an owner's, and connected, at that moment.
 func (mode *roomMode) followRuns(f frame.Frame) {
 	room, followed := mode.room, mode.followedRun()
-	isClass := room.Questions.Mode != frame.AsksNever || mode.class.archive.Class(room.ID).Date != ""
+	isClass := room.Questions.Mode != frame.AsksNever || len(room.Closed) > 0 || mode.class.archive.Class(room.ID).Date != ""
 	record := func(news live.RunNews) { mode.class.archive.Record(room.ID, news, mode.class.Platform.LocalTime) }
 
 	switch f := f.(type) {
@@ -28,6 +28,9 @@ func (mode *roomMode) followRuns(f frame.Frame) {
 	case frame.Joined:
 		mode.firstFollowedRun = 0
 	case frame.Room:
+		if f.LessonEnded && followed == f.RunNumber && isClass { // the first state that a tab gets comes before the results
+			record(live.RunNews{Number: followed, IsEndKnown: true})
+		}
 		mode.firstFollowedRun = cmp.Or(mode.firstFollowedRun, f.RunNumber)
 		if !room.IsOwner() {
 			mode.firstFollowedRun = 0
@@ -47,9 +50,16 @@ func (mode *roomMode) followRuns(f frame.Frame) {
 
 	// A class is listed before its first answer, because that may come while no owner is there.
 	present := mode.followedRun()
-	for run := mode.firstFollowedRun; isClass && present != 0 && run <= present; run++ {
-		record(live.RunNews{Number: run, IsEndKnown: run < present})
+	for run := uint32(1); isClass && run <= present; run++ {
+		missesNothing := run >= mode.firstFollowedRun || neverBegan(run, room.Status.EarlierRuns)
+		record(live.RunNews{Number: run, IsEndKnown: run < present && missesNothing})
 	}
+}
+
+// neverBegan reports whether a run is known to have been replaced in the lobby. The room lists all other runs, but it drops the oldest.
+func neverBegan(run uint32, earlier []frame.Earlier) bool {
+	mayBeDropped := len(earlier) > 0 && run < earlier[0].Number
+	return !mayBeDropped && !slices.ContainsFunc(earlier, func(e frame.Earlier) bool { return e.Number == run })
 }
 
 // followedRun returns the run whose results this tab gets right now, or 0.
@@ -96,7 +106,8 @@ func (mode *roomMode) takeResults(closed *live.ClosedQuestions) (results []live.
 			question.RightKey = mode.expectedKey(int(q.Index))
 		}
 		result := resultOf(closed, &q, &question)
-		result.RetractsAnswer = !isFinal && mode.wasActedOn
+		wasShown := mode.room.Questions.LessonStep >= uint32(q.Index) // this page just has not found the answer yet
+		result.RetractsAnswer = !isFinal && mode.wasActedOn && !wasShown
 		results = append(results, result)
 		return isFinal
 	})

@@ -27,7 +27,7 @@ func (c *Classroom) LoadNextRun(name string) {
 		if name, ok := strings.CutPrefix(name, NextLessonPrefix); ok {
 			c.loadLesson(name, false /* playAtOnce */)
 		} else if name, ok := strings.CutPrefix(name, NextAlgorithmPrefix); ok {
-			c.ws.NewRuns.ChooseAlgorithm(name)
+			c.ws.NewRuns.BeginAlgorithm(name)
 		}
 	}
 }

@@ -245,10 +245,13 @@ func (c *Popover) fillTools(p *page.Page) {
 		}
 	}
 
+	room := p.Classroom.Room()
+	mayAct := room == nil || room.WhyCannotAct() == ""
+	mayActOnAll := mayAct && !traits.HidesClusterFaults
 	addGroup(texts.Get("top.tools.cluster"), []tool{
-		{"split", hasLinks},
-		{"slow-link", hasLinks},
-		{"add-node", p.Actions.CanAddNode()},
+		{"split", mayActOnAll && hasLinks},
+		{"slow-link", mayAct && hasLinks},
+		{"add-node", mayActOnAll && p.Actions.CanAddNode()},
 		{"edit-logs", p.Narrow && p.LogEditor.IsOffered()}, // a wide screen has a button under the logs
 	})
 

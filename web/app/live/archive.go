@@ -85,7 +85,7 @@ func (a *Archive) List(current string) (list []*Class) {
 	}
 
 	for _, class := range a.classes {
-		if mayGetResults := class.Date != "" && !class.IsOver; len(class.Results) > 0 || mayGetResults {
+		if len(class.Results) > 0 || class.Date != "" {
 			list = append(list, class)
 		}
 	}
@@ -125,12 +125,12 @@ func (a *Archive) Record(roomID string, news RunNews, now func() string) {
 	a.save(class)
 }
 
-// RecordEnd notes that a room has ended. A class without results is deleted.
+// RecordEnd notes that a room has ended. A class that is known to have no results is deleted.
 func (a *Archive) RecordEnd(roomID string) {
 	class := a.Class(roomID)
 	a.reload(class)
 	class.IsOver = true
-	if len(class.Results) > 0 {
+	if len(class.Results) > 0 || class.Date != "" && class.HasUnknownEnd(0) {
 		a.save(class)
 	} else if class.Date != "" {
 		a.Delete(roomID)

@@ -42,7 +42,7 @@ func TestQuestionsOfALessonInARoom(t *testing.T) {
 
 	asked.Open, asked.Given = false, []frame.MemberAnswer{{Member: r.Me, Choice: 2}, {Member: 1, Choice: 1}}
 	r.Say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}})
-	r.Run(second)
+	r.Run(150 * ms) // past the answer, but not past the next step
 	p.Play(second / 100)
 	c = p.Screen().Card
 	right := slices.IndexFunc(c.Answers, func(a components.Answer) bool { return a.State == "right" })
@@ -330,7 +330,7 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	r.Change(func(room *frame.Room) { room.Seats[2].Member = 0 })
 	r.Say(frame.Questions{Mode: frame.AsksAndWaits})
 	for _, want := range []string{"three-of-five/broken", "three-of-five/twice"} { // the run "save" is only a task
-		r.Run(10 * second) // longer than any lesson
+		r.Change(func(room *frame.Room) { room.LessonEnded = true })
 		if c := p.Screen().Card; !strings.Contains(c.NextLabel, "of 3") || !c.CanGoNext {
 			t.Fatalf("at the end of a run the owner sees %+v", c)
 		}
@@ -341,7 +341,7 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 		}
 		r.Change(func(room *frame.Room) { room.Lesson = want })
 	}
-	r.Run(10 * second)
+	r.Change(func(room *frame.Room) { room.LessonEnded = true })
 	if c := p.Screen().Card; c.NextLabel != "Next lesson" {
 		t.Errorf("after the last run the owner sees %+v", c)
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/classroom"
 	"parley/web/app/components/widget"
@@ -248,6 +247,9 @@ func (c *Rooms) addSeatsAndMembers(p *page.Page, r *live.Room) {
 
 func (c *Rooms) addEarlierRuns(p *page.Page, r *live.Room) {
 	for _, e := range r.Status.EarlierRuns {
+		if e.Title == "" { // there is no recording to open
+			continue
+		}
 		number := strconv.Itoa(int(e.Number))
 		label := texts.Get("room.earlier", "n", number, "title", texts.Say(e.Title))
 		c.EarlierRuns = append(c.EarlierRuns, widget.Button{Name: number, Label: label, Do: func() { p.Classroom.OpenEarlierRun(e.Number) }})
@@ -304,7 +306,7 @@ func (c *Rooms) addResultsButton(p *page.Page) {
 	}
 }
 
-// fillNextRuns lists what can run in the room next: the same once more, a lesson, or another algorithm.
+// fillNextRuns lists what can run in the room next: the same once more, a lesson, or an algorithm.
 func (c *Rooms) fillNextRuns(p *page.Page) {
 	c.NextRunDefaults = []widget.Choice{
 		{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: classroom.NextSameRun, Title: texts.Get("room.next-same")},
@@ -336,9 +338,7 @@ func lessonGroups(p *page.Page) (groups []widget.ChoiceGroup) {
 func algorithmGroup(p *page.Page) widget.ChoiceGroup {
 	g := widget.ChoiceGroup{Title: texts.Get("room.next-algorithms")}
 	for _, name := range p.Player.OfferedAlgorithms {
-		if name != scenario.EngineOf(p.Side().Script) { // the current algorithm is offered as NextSameRun
-			g.Choices = append(g.Choices, widget.Choice{Name: classroom.NextAlgorithmPrefix + name, Title: player.AlgorithmTitle(name)})
-		}
+		g.Choices = append(g.Choices, widget.Choice{Name: classroom.NextAlgorithmPrefix + name, Title: player.AlgorithmTitle(name)})
 	}
 	return g
 }

@@ -27,7 +27,7 @@ func newMachine(w *workspace.Workspace) Machine {
 	c.addMachines(w)
 	c.addReadModes(w.Side())
 	for _, e := range w.Library {
-		if e.Machine == w.Side().Run.Machine.Name && w.Player.Offers(e.Engine) {
+		if e.Machine == w.Side().Run.Machine.Name && w.Player.Offers(e.Engine) && !w.Traits().IsPlayedByOthers {
 			c.Scenarios = append(c.Scenarios, widget.Button{
 				Name: e.Name, Label: player.AlgorithmTitle(e.Engine), Description: texts.Say(e.Summary),
 			})

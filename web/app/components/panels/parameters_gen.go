@@ -76,6 +76,7 @@ func (c *Parameters) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("aria-pressed", ariaBool(b.Pressed))
 							vgn.AddAttrInterface("data-preset", b.Name)
+							vgn.AddAttrInterface("disabled", c.Traits().HidesClusterFaults)
 							vgn.AddAttrInterface("title", b.Description)
 							vgn.SetInnerHTML(b.Label)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -170,6 +171,7 @@ func (c *Parameters) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("aria-label", d.Label)
 								vgn.AddAttrInterface("aria-valuetext", d.Text)
+								vgn.AddAttrInterface("disabled", c.Traits().HidesClusterFaults)
 								vgn.AddAttrInterface("max", d.LastStop)
 								{
 									b, err := vjson.Marshal(d.SliderStop)
@@ -195,6 +197,7 @@ func (c *Parameters) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "checkbox"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "switch"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "switch"}}}
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("aria-label", d.Label)
+								vgn.AddAttrInterface("disabled", c.Traits().HidesClusterFaults)
 								vgn.AddAttrInterface("id", d.ID)
 								{
 									b, err := vjson.Marshal(d.IsOn)
@@ -217,6 +220,7 @@ func (c *Parameters) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn.AddAttrInterface("aria-describedby", d.ID+"-wrong")
 								vgn.AddAttrInterface("aria-invalid", ariaBool(d.Problem != ""))
 								vgn.AddAttrInterface("aria-label", d.Label)
+								vgn.AddAttrInterface("disabled", c.Traits().HidesClusterFaults)
 								vgn.AddAttrInterface("id", d.ID)
 								vgn.AddAttrInterface("placeholder", d.Placeholder)
 								{
@@ -308,7 +312,7 @@ func (c *Parameters) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									}
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                    "}
 									vgparent.AppendChild(vgn)
-									if d.Scenario != "" {
+									if d.Scenario != "" && !c.Traits().IsPlayedByOthers {
 										vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "show-me"}}}
 										vgparent.AppendChild(vgn)
 										vgn.SetInnerHTML(T("dials.show"))

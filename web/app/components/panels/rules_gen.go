@@ -68,7 +68,7 @@ func (c *Rules) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "checkbox"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "switch"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "switch"}}}
 					vgparent.AppendChild(vgn)
 					vgn.AddAttrInterface("aria-label", r.SwitchHint)
-					vgn.AddAttrInterface("disabled", !r.Switchable)
+					vgn.AddAttrInterface("disabled", !r.Switchable || c.Traits().HidesClusterFaults)
 					vgn.AddAttrInterface("title", r.SwitchHint)
 					{
 						b, err := vjson.Marshal(!r.Off)
