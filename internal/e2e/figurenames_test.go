@@ -80,7 +80,6 @@ func TestExtendedAuthorMakesMistakes(t *testing.T) {
 
 func makeMistakes(t *testing.T, site *Server) {
 	const title, crash, split, playground = "Leader crash", "The leader is gone.", "The network is split.", "https://parley.example/play"
-	const isTicked = `document.querySelector("#draft-replace").checked`
 	b := newBlog(t)
 	author := New(t, site)
 	expectRefusal := func(when string) {
@@ -91,7 +90,7 @@ func makeMistakes(t *testing.T, site *Server) {
 	}
 	reopen := func() {
 		author.drop(filepath.Join(b.dir, "figures", "leader-crash.html"))
-		author.Wait(`document.querySelector("#draft-replace")?.checked && document.querySelector("#draft-title").value === ` + quote(title))
+		author.Wait(`document.querySelector("#draft-title")?.value === ` + quote(title))
 		author.WaitFor(editorIsReady)
 	}
 	endWith := func(caption string) {
@@ -113,16 +112,16 @@ func makeMistakes(t *testing.T, site *Server) {
 	b.post("crash-single.html", author.saveFigure(b, "leader-crash.html"))
 	closeEditor()
 
-	// A revision replaces the page, and keeps its link to the playground. Another title may mean another figure.
+	// Only the second button replaces the page, which keeps its link to the playground.
 	reopen()
 	author.Click("#draft-part-logs")
 	author.Wait(`document.querySelector("#draft-command").value.includes("logs")`)
-	author.exportFigure(b.dir)
+	expectRefusal("straight from the page")
+	author.replaceFigure(b.dir)
 	if page, _ := os.ReadFile(filepath.Join(b.dir, "figures", "leader-crash.html")); !strings.Contains(string(page), playground) {
 		t.Error("the revised page has lost its link to the playground")
 	}
 	author.retype("#draft-title", "Something else")
-	author.Wait("!" + isTicked)
 	expectRefusal("with another title")
 	closeEditor()
 
@@ -132,9 +131,6 @@ func makeMistakes(t *testing.T, site *Server) {
 	author.Click(`[data-act="minority"]`)
 	author.WaitFor(`[data-act="heal"]`)
 	endWith(split)
-	if Eval[bool](author, isTicked) {
-		t.Error("Replace is ticked for another run")
-	}
 	expectRefusal("with another run")
 
 	author.retype("#draft-name", "Split brain")

@@ -17,7 +17,20 @@ const editorIsReady = "#draft-preview iframe.ready"
 // runCommand runs the editor's command in a folder, with more flags. It returns the snippet and the messages.
 func (p *Page) runCommand(dir string, flags ...string) (snippet, messages string, err error) {
 	p.t.Helper()
-	words := strings.Fields(strings.ReplaceAll(p.value("#draft-command"), `"`, ""))[2:] // after "parley export"
+	return p.runCommandOf("#draft-command", dir, flags...)
+}
+
+// replaceFigure runs the command of the editor's second button, which must succeed.
+func (p *Page) replaceFigure(dir string) {
+	p.t.Helper()
+	if _, messages, err := p.runCommandOf("#draft-replacing", dir); err != nil {
+		p.t.Fatalf("the command that replaces fails: %v\n%s", err, messages)
+	}
+}
+
+func (p *Page) runCommandOf(selector, dir string, flags ...string) (snippet, messages string, err error) {
+	p.t.Helper()
+	words := strings.Fields(strings.ReplaceAll(p.value(selector), `"`, ""))[2:] // after "parley export"
 	var stderr strings.Builder
 	export := exec.CommandContext(p.t.Context(), binary(p.t), append(append([]string{"export"}, flags...), words...)...)
 	export.Dir, export.Stderr = dir, &stderr
@@ -79,7 +92,7 @@ func (p *Page) insertCaption(caption string) {
 }
 
 // editorFields is an expression for all that the author has chosen and typed in the editor.
-const editorFields = `[...document.querySelectorAll(".draft :is(input, select, textarea)[data-do]:not(#draft-replace)")]
+const editorFields = `[...document.querySelectorAll(".draft :is(input, select, textarea)[data-do]")]
 	.map((field) => field.dataset.do + "=" + (field.type === "checkbox" ? field.checked : field.value)).join("\n")`
 
 // expectFields waits for the editor, and compares its fields.
@@ -144,7 +157,7 @@ func TestExtendedAuthorRevisesAPost(t *testing.T) {
 	later.drop(filepath.Join(blog.dir, "figures", "failover.html"))
 	later.expectFields("opened from the page", firstFields)
 	later.insertCaption(inserted)
-	later.exportFigure(blog.dir)
+	later.replaceFigure(blog.dir)
 
 	for id, post := range map[string]string{firstID: firstSnippet + lastLink, secondID: secondSnippet} {
 		page := `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,"><script>` + hearFigures + `</script>` + post
@@ -197,7 +210,7 @@ func TestExtendedHTMLFiles(t *testing.T) {
 
 	p.drop(filepath.Join(Top(), "cmd/parley/testdata/stored/8d7ab05ca/article/figures/a-stored-figure.html"))
 	p.Wait(`document.querySelector("#draft-title")?.value === "A stored figure"`)
-	p.Wait(`document.querySelector("#draft-command").value.includes("-name a-stored-figure -replace")`)
+	p.Wait(`document.querySelector("#draft-replacing").value.includes("-name a-stored-figure -replace")`)
 
 	// The editor is still open.
 	p.drop(write("single.html", export("-view", "ring,logs", "raft-leader-crash")))

@@ -7,6 +7,7 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
+	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/wasm/internal/webworker"
@@ -22,7 +23,7 @@ import (
 // web/static/files.js calls these functions:
 //
 //	parleyMake(frames, order)    makes a file; see makeFile
-//	parleyDraft(frames, site, code, example, static, local, format, look, moment, isFromPage)
+//	parleyDraft(frames, site, code, example, static, local, format, look, moment)
 //	                             opens the editor of figures; see figureedit.New. look is a list of [name, value]
 //	parleyEdit(what, value)      changes the figure in the editor; see Draft.HandleCommand
 //
@@ -85,11 +86,8 @@ func openEditor(args []js.Value) any {
 		return texts.Get("link.refused", "why", texts.Error(err))
 	}
 
-	editedFigure.Rasterize = rasterize
+	editedFigure.Catalog, editedFigure.Rasterize = catalog.Known(), rasterize
 	editedFigure.SetLook(paramsOf(args[7]))
-	if isFromPage := args[9].Bool(); isFromPage {
-		editedFigure.OfferReplacing()
-	}
 	editedFigure.SetStillMoment(consensus.Time(args[8].Float()))
 	editedFigure.IsStatic = args[4].Bool()
 	editedFigure.IsLocal = args[5].Bool()

@@ -15,7 +15,6 @@ let words = {}; // what is said before there is a form
  * @typedef {object} Opening
  * @property {string} look what the author has chosen before, as a query; "" for the defaults
  * @property {number} moment the time that the page shows, ns
- * @property {boolean} isFromPage the figure comes straight from its exported page
  * @property {(code: string, look: string, isClosed: boolean) => void} changed is called after each edit, and on closing
  */
 
@@ -209,7 +208,8 @@ async function copyField(id) {
         edit("copied", id);
     } catch {
         if (await fit) {
-            document.getElementById(id).select();
+            // A button has no text to select. If the plain command is refused, it says how to replace the figure.
+            document.getElementById(id === "draft-replacing" ? "draft-command" : id).select();
             edit("copy-failed", "");
         }
     }
@@ -365,5 +365,5 @@ window.parleyDraft = (frames, site, code, example, own, isLocal, format, says, f
     // A server that stores no new runs is of no more use to a figure than a static copy.
     const isStatic = outside.refusesShortLinks || Boolean(document.querySelector("meta[name=parley-relay]"));
     const look = [...new URLSearchParams(from.look)];
-    ask({draft: [frames, site, code, example, isStatic, isLocal, format, look, from.moment, from.isFromPage]});
+    ask({draft: [frames, site, code, example, isStatic, isLocal, format, look, from.moment]});
 };

@@ -146,7 +146,7 @@ func (o *outside) OpenFigureEditor(r share.EditorRequest) {
 	})
 
 	says := map[string]any{"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close")}
-	opening := map[string]any{"look": r.Look, "moment": int64(r.Moment), "isFromPage": r.IsFromPage, "changed": changed}
+	opening := map[string]any{"look": r.Look, "moment": int64(r.Moment), "changed": changed}
 	o.Call("draft", arraysOf(r.Frames), r.SiteURL, r.LinkCode, r.ScenarioName, r.IsOwnRun, r.IsLocal, r.PictureFormat, says, opening)
 }
 

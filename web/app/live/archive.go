@@ -11,7 +11,7 @@ import (
 const (
 	classPrefix = "results." // followed by the ID of a room: see Class.encode
 	classList   = "classes"  // the IDs of those rooms, separated by spaces
-	undatedKey  = "results"  // the only class that the first release kept: the ID of its room, and a line for each question
+	undatedKey  = "results"  // version 1, which has only one class: the ID of its room, and a line for each question
 )
 
 // Archive keeps the results of all classes in the browser, until the visitor deletes them. Other tabs use the same

@@ -13,7 +13,6 @@ type EditorRequest struct {
 	Look          string         // see Share.Look
 	Moment        consensus.Time // the moment that the page shows
 	IsOwnRun      bool           // the edited run becomes the visitor's own
-	IsFromPage    bool           // the figure comes straight from its exported page
 	OnEdit        EditHandler
 }
 
@@ -34,7 +33,7 @@ func (s *Share) ReopenFigure(until consensus.Time) {
 	const isOwnRun = true
 	s.openForRun(until, isOwnRun, func() {
 		if s.IsOpen {
-			s.openEditor(isOwnRun, EditorRequest{IsFromPage: true})
+			s.OpenFigureEditor(isOwnRun)
 		}
 	})
 }

@@ -58,7 +58,7 @@ func (e *ScriptEditor) FollowRun() {
 // ShowRun replaces the text with the script of the run. Only the worker can turn disks into readable log lines.
 func (e *ScriptEditor) ShowRun() {
 	figure, script := scenario.FigureLine(e.ws.Share.Look), e.ws.Player.Sides[0].Script
-	e.request = e.check(frame.CheckScript{Text: script}, func(checked frame.ScriptChecked) {
+	e.request = e.check(frame.CheckScript{Text: e.ws.ScriptWithLength()}, func(checked frame.ScriptChecked) {
 		e.EarlierText = cmp.Or(e.typed, e.ws.Storage.Load(storageKeyTyped))
 		e.Text, e.script, e.IsEdited = figure+checked.Readable, figure+script, false
 	})

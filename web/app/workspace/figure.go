@@ -117,6 +117,21 @@ func (v Version) withCaptions(rec *replay.Recording) Version {
 	return v
 }
 
+// ScriptWithLength returns the script of the first run. That of a figure gets the figure's length, unless its line "for"
+// covers all its lines, or the script is as its author wrote it.
+func (w *Workspace) ScriptWithLength() string {
+	script := w.Player.Sides[0].Script
+	o := w.Share.Origin()
+	if w.Share.Look == "" || o != nil && o.IsFile && !o.LinkInfo.IsRecording && o.Holds(script) {
+		return script
+	}
+	return scenario.Edit(script, func(s *scenario.Script) {
+		if s.Duration == 0 || s.Duration < s.LastLineTime() {
+			s.Duration = w.linkEnd()
+		}
+	})
+}
+
 // OpenEditedScript is like OpenText, for a text from the script editor. A script cannot name the site that its figure links
 // to, so that stays.
 func (w *Workspace) OpenEditedScript(text string) {

@@ -213,13 +213,6 @@ func TestAFigureOfAComparisonKeepsItsEdits(t *testing.T) {
 	pagetest.Expect(t, "comparing", p.Player.IsComparing(), true)
 }
 
-func TestOnlyAPageOpensTheEditorToReplace(t *testing.T) {
-	_, p := newAuthor(t)
-	p.Acted(func() { p.OpenFigure(pagetest.LeaderCrash, postLook) })
-	pagetest.Expect(t, "the first editor is from the page", p.EditorRequest().IsFromPage, true)
-	pagetest.Expect(t, "the next one", openEditor(p).IsFromPage, false)
-}
-
 func TestAScriptHasItsFigure(t *testing.T) {
 	const site = "&site=https://parley.example"
 	_, p := newAuthor(t)
@@ -237,6 +230,23 @@ func TestAScriptHasItsFigure(t *testing.T) {
 	p.ScriptEditor.Edit(strings.Replace(p.ScriptEditor.Text, "intro", "second", 1))
 	p.Acted(p.ScriptEditor.Run)
 	pagetest.Expect(t, "the look of the edited script", p.Share.Look, "name=second&view=flow"+site)
+}
+
+func TestEditingAFigureAsAScriptKeepsItsLength(t *testing.T) {
+	_, author := newAuthor(t)
+	author.Pass(300 * consensus.Millisecond)
+	code := captioned(t, openEditor(author), "one")
+	rec, _ := replay.ReadLink(code)
+
+	_, p := newAuthor(t)
+	p.Acted(func() { p.OpenFigure(code, postLook) })
+	p.Acted(p.ScriptEditor.Toggle)
+	pagetest.Contains(t, "the script", p.ScriptEditor.Text, "\nfor "+scenario.FormatSpan(rec.End)+"\n")
+
+	_, p = newAuthor(t)
+	p.Acted(func() { p.OpenFile("figure a\nat 100ms mark One\nat 200ms crash n1\n") })
+	p.Acted(p.ScriptEditor.Toggle)
+	pagetest.Contains(t, "the author's own script", p.ScriptEditor.Text, "pace 0/s\nat 100ms mark One\n")
 }
 
 func TestAPageThatWasDroppedWhileLoadingKeepsItsEnd(t *testing.T) {

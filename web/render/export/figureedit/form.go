@@ -286,8 +286,12 @@ func (d *Draft) pageSection(titleKey string) string {
 	html := fillHTML(`<section><h3>{title}</h3>`, "title", texts.Get(titleKey))
 	html += fillHTML(`<p class="aside">{draft.command.says} <a class="question" href="docs/embed" target="_blank">{share.guide}</a></p>
 <textarea id="draft-command" readonly rows="3" spellcheck="false" aria-label="{draft.command}">{command}</textarea>
-<button type="button" class="{class}" data-page="copy draft-command">{copy}</button>`, "class", buttonClass(d.IsLocal && d.IsStatic),
-		"command", d.unlessWrong(d.ExportCommand), "copy", d.copyLabel("draft-command", "draft.command.copy"))
+<div class="commands"><button type="button" class="{class}" data-page="copy draft-command">{copy}</button>
+<button type="button" id="draft-replacing" value="{replacing}" data-page="copy draft-replacing">{replace}</button></div>`,
+		"class", buttonClass(d.IsLocal && d.IsStatic),
+		"command", d.unlessWrong(d.ExportCommand), "copy", d.copyLabel("draft-command", "draft.command.copy"),
+		"replacing", d.unlessWrong(d.replacingCommand),
+		"replace", d.copyLabel("draft-replacing", "draft.command.replace", "file", d.Name()+".html"))
 	if d.IsStatic {
 		return html + `</section>`
 	}
@@ -314,11 +318,11 @@ func buttonClass(isMain bool) string {
 
 // copyLabel returns the label of the button that copies a field: "Copied" if the field was just copied, or else
 // the text with defaultKey.
-func (d *Draft) copyLabel(fieldID, defaultKey string) string {
+func (d *Draft) copyLabel(fieldID, defaultKey string, args ...string) string {
 	if d.copiedFieldID == fieldID {
 		return texts.Get("share.copied")
 	}
-	return texts.Get(defaultKey)
+	return texts.Get(defaultKey, args...)
 }
 
 // PreviewMoment returns the moment that the preview jumps to.

@@ -29,17 +29,9 @@ func (d *Draft) setName(_ int, value string) error {
 	return nil
 }
 
-// OfferReplacing ticks "Replace" for a figure that has come straight from its page, unless that page's name is not valid.
-func (d *Draft) OfferReplacing() { d.replaces = d.name != "" }
-
-// nameSection returns the fields for the title and the name, and the check box that lets the command replace a figure.
+// nameSection returns the fields for the title and the name.
 func (d *Draft) nameSection() string {
-	checked := ""
-	if d.replaces {
-		checked = " checked"
-	}
 	return `<section class="names">` + d.titleField() + fillHTML(`<label class="row"><span>{draft.name}</span>`+
-		`<input type="text" id="draft-name" data-do="name" autocomplete="off" autocapitalize="none" spellcheck="false" value="{name}"></label>
-<label class="check"><input type="checkbox" id="draft-replace" data-do="replace"`+checked+`><span>{replace}</span></label></section>`,
-		"name", d.Name(), "replace", texts.Get("draft.replace", "file", d.Name()+".html"))
+		`<input type="text" id="draft-name" data-do="name" autocomplete="off" autocapitalize="none" spellcheck="false" value="{name}">`+
+		`</label></section>`, "name", d.Name())
 }

@@ -33,7 +33,7 @@ func TestOneNameGivesTheFilesTheIDAndTheLinks(t *testing.T) {
 			{d.Snippet(), `id="figure-` + c.want + `"`},
 			{d.CaptionLinks(), `goto="figure-` + c.want + "#"},
 			{form, `value="` + c.want + `"`},
-			{form, "replace the figure in " + c.want + ".html"},
+			{form, "the command that replaces " + c.want + ".html"},
 			{form, "expects the file " + c.want + ".html"},
 		} {
 			if !strings.Contains(text[0], text[1]) {
@@ -46,36 +46,17 @@ func TestOneNameGivesTheFilesTheIDAndTheLinks(t *testing.T) {
 	}
 }
 
-func TestReplaceLastsOnlyWhileTheFigureKeepsItsNameAndTitle(t *testing.T) {
-	for _, c := range []struct {
-		name     string
-		edits    []string // each a command, a colon and a value
-		replaces bool
-	}{
-		{"post", nil, true},
-		{"post (1)", nil, false},
-		{"post", []string{"suggest:", "part logs:yes", "name:post", "undo:"}, true},
-		{"post", []string{"replace:"}, false},
-		{"post", []string{"title:Other"}, false},
-		{"post", []string{"name:other"}, false},
-		{"post", []string{"name:other", "name:post"}, false},
-		{"post", []string{"title:Other", "undo:"}, false},
-		{"post", []string{"name:other", "replace:yes"}, true},
-		{"post", []string{"name:other", "replace:yes", "undo:"}, false},
-	} {
-		d := newDraft(t)
-		d.SetLook(map[string]string{"name": c.name})
-		d.OfferReplacing()
-		for _, edit := range c.edits {
-			command, value, _ := strings.Cut(edit, ":")
-			d.HandleCommand(command, value)
-		}
+func TestOnlyTheSecondButtonReplaces(t *testing.T) {
+	d := newDraft(t)
+	d.SetLook(map[string]string{"name": "post"})
+	d.HandleCommand("copied", "draft-replacing")
 
-		isInCommand := strings.Contains(d.ExportCommand(), " -replace ")
-		isTicked := strings.Contains(d.Form(), `data-do="replace" checked`)
-		if isInCommand != c.replaces || isTicked != c.replaces || strings.Contains(d.Look(), "replace") {
-			t.Errorf("%s after %q: the box is ticked: %t; the command is %.50s, and the look %s", c.name, c.edits, isTicked, d.ExportCommand(), d.Look())
-		}
+	form := d.Form()
+	if strings.Count(form, " -replace ") != 1 || !strings.Contains(form, `id="draft-replacing" value="parley export -name post -replace `) {
+		t.Errorf("-replace is not in the second button alone:\n%s", form)
+	}
+	if got := strings.Replace(d.replacingCommand(), " -replace", "", 1); got != d.ExportCommand() {
+		t.Errorf("the commands differ in more than -replace: %s and %s", d.replacingCommand(), d.ExportCommand())
 	}
 }
 
