@@ -66,7 +66,7 @@ func (o *checkOptions) run(ctx context.Context, c *invocation) error {
 	worstStatus := statusOK
 	o.usedPosterNames = map[string]bool{}
 	o.stderr = c.stderr
-	for _, arg := range c.flags.Args() {
+	for _, arg := range expandPatterns(c.flags.Args()) {
 		err := o.checkArgument(ctx, arg, terminalWriter{c.stdout})
 		if ctx.Err() != nil {
 			return errInterrupted

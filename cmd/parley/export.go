@@ -34,7 +34,7 @@ for your article.
 
 A script can give its figure's name and look, which flags override: figure leader-crash view=ring,logs speed=0.5
 Otherwise a figure is named after its title. With -dir, the command replaces a figure of that name only if it has
-the same run and look, or comes from the same FILE as last time. It replaces no file that you have edited. With -o, it
+the same run and look, or comes from the same script as last time. It replaces no file that you have edited. With -o, it
 replaces no file at all. -replace lifts these limits. Exports into one folder wait for each other.
 With -dir, it prints a snippet for each figure, to paste into your article. For a site generator, -path says where the
 published site has DIR, and -snippet selects the syntax: mdx for Docusaurus, vue for VitePress. With those two, the site must

@@ -35,7 +35,7 @@ func (o *exportOptions) chooseFormat(isGiven bool) error {
 }
 
 // writeResult writes an export to the file of -o, or else to standard output. A single file has no marker that could tell
-// whether its user has edited it, so replacing it takes -replace, unless it is a page that is cut short.
+// whether its user has edited it, so replacing it takes -replace.
 func (o *exportOptions) writeResult(c *invocation, content []byte) error {
 	if o.outFile == "" {
 		_, err := c.stdout.Write(content)

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -54,16 +55,19 @@ func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []
 // writeFigures writes the files of figures. It returns a line for each file that it replaced, and each caption that moved.
 func writeFigures(ctx context.Context, folder *outputFolder, figures []*namedFigure, files map[string][]byte) (notes []string, err error) {
 	captionChanges := map[string][]string{} // by the path of the page
+	var refusals []error
 	for _, figure := range figures {
 		page := folder.path(figure.pageName())
 		old, _ := article.LoadExported(page) // writing the folder reports what is wrong with the file
 		next, _ := article.ReadExported(string(files[figure.pageName()]))
-		if err := claimPage(folder, figure, old, next); err != nil {
-			return nil, err
-		}
+		refusals = append(refusals, cmp.Or(checkCase(folder, figure), claimPage(folder, figure, old, next)))
 		if old.Link != next.Link {
 			captionChanges[page] = describeCaptionChanges(old.Run().Script.Markers, next.Run().Script.Markers)
 		}
+	}
+
+	if err := errors.Join(refusals...); err != nil {
+		return nil, wrongInput(err)
 	}
 
 	folder.sharedNames = sharedSiteFiles
@@ -77,6 +81,25 @@ func writeFigures(ctx context.Context, folder *outputFolder, figures []*namedFig
 	return notes, err
 }
 
+// checkCase returns an error if a new figure differs from one in the folder only in the case of its name.
+func checkCase(folder *outputFolder, figure *namedFigure) error {
+	name := figure.pageName()
+	if _, isOld := folder.marker.Files[name]; isOld {
+		return nil
+	}
+
+	for other := range folder.marker.Files {
+		if !strings.EqualFold(other, name) {
+			continue
+		}
+		if _, err := os.Lstat(folder.path(other)); err == nil {
+			return fmt.Errorf("%s and %s would be one file on macOS and Windows, so nothing was written; "+
+				"give this figure another name, or delete the other one's files", folder.path(name), other)
+		}
+	}
+	return nil
+}
+
 // claimPage returns an error if the folder has an unrelated figure of the same name. Otherwise it notes in the marker where
 // the figure comes from. old is what its page holds now, if anything, and next is what it will hold.
 func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Exported) error {
@@ -84,12 +107,18 @@ func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Expo
 	hasOld := old.Link != "" || isLesson(old)
 
 	source := sourceID(folder.dir, figure.sourceFile)
-	if source == "" && isLesson(next) {
+	isFromItsPage := source == sourceID(folder.dir, folder.path(name))
+	switch {
+	case figure.isFromPage: // a browser saves every figure of one name under the same path
+		source = ""
+	case source == "" && isLesson(next):
 		source = hashOf([]byte(next.Address()))
 	}
-	oldSource, knowsSource := folder.marker.Sources[name]
-	isFromItsPage := source == sourceID(folder.dir, folder.path(name))
-	isFromItsScript := knowsSource && source == oldSource
+
+	// Stored markers may have a plain source in place of a stamp.
+	noted, knowsSource := folder.marker.Sources[name]
+	isFromItsScript := knowsSource && (noted == stampOf(source, old) || noted == source)
+	isStampOfOld := noted == stampOf(noted, old)
 
 	// A lesson's page has only its name, and another folder may have a lesson of that name. If the marker doesn't say
 	// where the lesson came from, the name is all there is to compare.
@@ -98,18 +127,27 @@ func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Expo
 		isSame = isSame && isFromItsScript
 	}
 	if hasOld && !isSame && !isFromItsPage && !isFromItsScript && !folder.mayReplace {
-		return wrongInput(fmt.Errorf(
-			`%s holds another figure, so nothing was written; to replace it, export this one alone with -replace; `+
-				`to keep both, pass -name NAME or give the script a line "figure NAME"`, folder.path(name)))
+		return fmt.Errorf(`%s holds another figure, so nothing was written; to keep both, give this one another name `+
+			`(in the editor, with -name NAME, or in its script's line "figure"); `+
+			`to discard the old one, export this one alone with -replace`, folder.path(name))
 	}
 
+	// After a revision, a stamp can stay, which spares merges a conflict. A plain source would undo the revision.
 	switch {
-	case source != "" && !isFromItsPage:
-		folder.marker.Sources[name] = source
-	case !isSame: // the figure was revised elsewhere, and its script would undo that
+	case source != "":
+		folder.marker.Sources[name] = stampOf(source, next)
+	case isSame && isStampOfOld: // only the spelling of its link may have changed
+		folder.marker.Sources[name] = stampOf(noted, next)
+	case !isSame && !isStampOfOld:
 		delete(folder.marker.Sources, name)
 	}
 	return nil
+}
+
+// stampOf returns the note that a source has written a figure: half a hash of each. It fits no other figure, so whatever a
+// merge makes of the marker, a script can't undo a revision that was made elsewhere. source may be another stamp of that source.
+func stampOf(source string, page article.Exported) string {
+	return fmt.Sprintf("%.12s%.12s", source, hashOf([]byte(page.Address())))
 }
 
 func isLesson(page article.Exported) bool {

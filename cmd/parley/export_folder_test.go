@@ -38,6 +38,7 @@ func (s tinySite) figure(name, sourceFile, link, look string) *namedFigure {
 	}
 	return &namedFigure{
 		Figure: offline.Figure{ReadSiteFile: read, Page: []byte(page), Narrow: poster, Wide: poster}, name: name, sourceFile: sourceFile,
+		isFromPage: strings.HasSuffix(sourceFile, ".html"),
 	}
 }
 
@@ -75,6 +76,7 @@ func TestWhichFigureAnExportMayReplace(t *testing.T) {
 		"the same figure":                {figure("a.txt", oneRun, ""), figure("b.txt", oneRun, ""), false},
 		"its script":                     {figure("a.txt", oneRun, ""), figure("a.txt", otherRun, ""), false},
 		"its page":                       {figure("", oneRun, ""), figure("figures/a.html", oneRun, "view=logs"), false},
+		"another saved page":             {figure("saved/a.html", oneRun, ""), figure("saved/a.html", otherRun, ""), true},
 		"another script":                 {figure("a.txt", oneRun, ""), figure("b.txt", otherRun, ""), true},
 		"another link":                   {figure("", oneRun, ""), figure("", otherRun, ""), true},
 		"another look":                   {figure("", oneRun, ""), figure("", oneRun, "view=logs"), true},
@@ -191,6 +193,20 @@ func TestTheAdviceForAPageThatIsCutShortWorks(t *testing.T) {
 			parley("", "check", file).mustMatch(t, statusOK, "no errors")
 		}
 	}
+}
+
+func TestTheAdviceForAPageWithAMergeConflictWorks(t *testing.T) {
+	inNewSite(t)
+	const file = "figures/the-fix.html"
+	post := exportFigure("a.txt").stdout
+	page := strings.Replace(textOfFile(t, file), "</head>", "\n<<<<<<< HEAD\n=======\n>>>>>>> theirs\n</head>", 1)
+	writeFiles(t, ".", map[string]string{"post.html": post, file: page})
+	for _, checked := range []string{"post.html", file} {
+		parley("", "check", checked).mustMatch(t, statusUsage, "merge conflict; export the figure again with -replace")
+	}
+
+	exportFigure("a.txt", "-replace").mustMatch(t, statusOK, "Replaced")
+	parley("", "check", "post.html").mustMatch(t, statusOK, "no errors")
 }
 
 func TestNoRevisionIsRefusedAfterParallelExports(t *testing.T) {

@@ -50,3 +50,10 @@ func TestTheLineFigureChangesNoDigest(t *testing.T) {
 		}
 	}
 }
+
+func TestAFigureCannotEndAtACaptionThatItLacks(t *testing.T) {
+	inNewSite(t)
+	writeFiles(t, ".", map[string]string{"a.txt": "figure a until=m9\n" + firstPost})
+	mustRefuse(t, func() result { return exportFigure("a.txt") }, `a\.txt: the run has markers m1 to m2, not m9`)
+	exportFigure("a.txt", "-until", "m2").mustMatch(t, statusOK, "figure-a")
+}

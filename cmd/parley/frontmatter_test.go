@@ -7,7 +7,7 @@ import (
 
 func TestAPageOpensAfterWhatAGeneratorNeeds(t *testing.T) {
 	const stored = "testdata/stored/8d7ab05ca/article/figures/a-stored-figure.html"
-	want := parley("", "link", stored)
+	want := parley(textOfFile(t, stored), "link", "-")
 	want.mustMatch(t, statusOK, "A stored figure")
 
 	// A single page is larger than any script.

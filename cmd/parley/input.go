@@ -7,6 +7,8 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"parley/cmd/parley/article"
@@ -20,44 +22,64 @@ var scriptFile = textfile.Kind{Name: "a script is 1 MiB, for an experiment 16 Ki
 // readFile returns the name of a file for messages, and its text; - is standard input. A journal has no size limit, so it
 // goes to readJournal instead, unless that is nil. If the file is too large, or is not text, the error wraps a *scriptError.
 func (inv *invocation) readFile(ctx context.Context, name string, readJournal func(io.Reader) error) (displayName, text string, err error) {
-	displayName, file := "standard input", inv.stdin
+	var input io.Reader = interruptibleReader{ctx, inv.stdin}
+	size := textfile.SizeOf(inv.stdin)
+	displayName = "standard input"
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
 			return name, "", err
 		}
 		defer f.Close()
-		displayName, file = name, f
+		displayName, input, size = name, f, textfile.SizeOf(f)
 	}
 
-	input := interruptibleReader{ctx, file}
 	beginning, err := io.ReadAll(io.LimitReader(input, article.BeginningSize))
 	if err != nil {
 		return displayName, "", err
 	}
 	var whole io.Reader = bytes.NewReader(beginning)
 	if len(beginning) == article.BeginningSize { // otherwise the input has ended, and a terminal would wait again
-		whole = io.MultiReader(whole, bufio.NewReaderSize(input, article.BeginningSize))
+		whole = io.MultiReader(whole, input)
 	}
 
 	// Pages and journals may be far longer than scripts.
 	start, _ := textfile.Read(bytes.NewReader(beginning), article.PageFile) // it may end inside a character
 	switch {
 	case article.LooksLikePage(start):
-		text, err = textfile.ReadSized(whole, textfile.SizeOf(file), article.PageFile)
+		text, err = textfile.ReadSized(whole, size, article.PageFile)
 	case readJournal != nil && strings.HasPrefix(strings.TrimSpace(start), "{"):
-		if err = readJournal(textfile.Stream(whole)); err != nil && !errors.Is(err, errInterrupted) {
+		blocks := bufio.NewReaderSize(interruptibleReader{ctx, whole}, 1<<20) // even a file can take a minute
+		if err = readJournal(textfile.Stream(blocks)); err != nil && !errors.Is(err, errInterrupted) {
 			err = wrongInput(&scriptError{displayName, err})
 		}
 		return displayName, "", err
 	default:
-		text, err = textfile.ReadSized(whole, textfile.SizeOf(file), scriptFile)
+		text, err = textfile.ReadSized(whole, size, scriptFile)
 	}
 
 	if errors.Is(err, textfile.ErrTooLarge) || errors.Is(err, textfile.ErrNotText) {
 		err = wrongInput(&scriptError{displayName, err})
 	}
 	return displayName, text, err
+}
+
+// expandPatterns replaces each pattern, such as scripts/*.txt, by the files that match it, because the shells of Windows don't.
+// As in other shells, a wildcard does not match the dot of a hidden file, and a pattern without a match stays.
+func expandPatterns(args []string) (expanded []string) {
+	isHidden := func(name string) bool { return strings.HasPrefix(filepath.Base(name), ".") }
+	for _, arg := range args {
+		var matches []string
+		if _, err := os.Lstat(arg); err != nil {
+			matches, _ = filepath.Glob(arg) // a link may be a malformed pattern
+			matches = slices.DeleteFunc(matches, func(name string) bool { return isHidden(name) && !isHidden(arg) })
+		}
+		if len(matches) == 0 {
+			matches = []string{arg}
+		}
+		expanded = append(expanded, matches...)
+	}
+	return expanded
 }
 
 // interruptibleReader stops waiting for a terminal or a pipe when its context ends.

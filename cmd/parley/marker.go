@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"strings"
 )
 
 // marker is the JSON file in which a command lists what it wrote to an [outputFolder]. It is published with the folder, so
@@ -16,8 +17,8 @@ type marker struct {
 	// Files has the hash of each file. While a file is being replaced it has two, so an interruption leaves it recognizable.
 	// It has none if the marker was of version 1.
 	Files map[string][]string `json:"files"`
-	// Sources has, for the page of a figure, the hash of the path from the folder to the file that it was exported from.
-	// For a lesson that comes with Parley, it has the hash of its address.
+	// Sources has, for the page of a figure, which source has written what; see stampOf. A source is the hash of the path
+	// from the folder to a script or a lesson. For a lesson that comes with Parley, it is the hash of its address.
 	Sources map[string]string `json:"sources,omitempty"`
 
 	wasRepaired bool // the file had a merge conflict, or what is left of one
@@ -63,9 +64,12 @@ func decodeMarker(content []byte) (marker, error) {
 	return m, nil
 }
 
+// loneSources puts each source alone on a line. Git merges two changes only if another line lies between them.
+var loneSources = strings.NewReplacer(`": "`, "\":\n\t\t\t\"", "\",\n", "\"\n\t\t,\n")
+
 func (m *marker) encode() []byte {
 	content, _ := json.MarshalIndent(m, "", "\t") // strings can always be encoded
-	return append(content, '\n')
+	return []byte(loneSources.Replace(string(content)) + "\n")
 }
 
 // hashOf returns the hash that a marker keeps of a file. It ignores line ends, which Git may change in a checkout.

@@ -92,3 +92,30 @@ func TestAnExportRepairsTheMarker(t *testing.T) {
 	saveFigure(thisRelease.figure("both", "b.txt", otherRun, "")).mustMatch(t, statusOK, "^$")
 	saveFigure(thisRelease.figure("both", "b.txt", oneRun, "")).mustMatch(t, statusOK, "Replaced")
 }
+
+func TestNoMergeGivesARevisedFigureBackToItsScript(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fromScript := thisRelease.figure("a", "a.txt", oneRun, "")
+	saveFigure(fromScript).mustMatch(t, statusOK, "^$")
+	before, _ := readOutputFolder("figures", exportMarker, false)
+
+	for _, look := range []string{"view=logs", "view=flow"} {
+		replaceFigure(thisRelease.figure("a", "", oneRun, look)).mustMatch(t, statusOK, "Replaced")
+		merged, _ := readOutputFolder("figures", exportMarker, false)
+		merged.marker.Sources = before.marker.Sources
+		writeFiles(t, "figures", map[string]string{exportMarker: string(merged.marker.encode())})
+		mustRefuse(t, func() result { return saveFigure(fromScript) }, "holds another figure")
+	}
+}
+
+func TestARevisionEndsASourceWithoutAStamp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fromScript := thisRelease.figure("a", "a.txt", oneRun, "")
+	saveFigure(fromScript).mustMatch(t, statusOK, "^$")
+	earlier, _ := readOutputFolder("figures", exportMarker, false)
+	earlier.marker.Sources["a.html"] = sourceID("figures", "a.txt")
+	writeFiles(t, "figures", map[string]string{exportMarker: string(earlier.marker.encode())})
+
+	replaceFigure(thisRelease.figure("a", "", otherRun, "")).mustMatch(t, statusOK, "Replaced")
+	mustRefuse(t, func() result { return saveFigure(fromScript) }, "holds another figure")
+}

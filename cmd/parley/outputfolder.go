@@ -82,6 +82,7 @@ func (f *outputFolder) update(ctx context.Context, files map[string][]byte, stal
 	}
 	defer root.Close()
 
+	f.removeTemporaries(root)
 	f.addMissingHashes(root)
 	changed, replaced, err := f.planWrites(root, files)
 	if err != nil {
@@ -123,6 +124,15 @@ func (f *outputFolder) update(ctx context.Context, files map[string][]byte, stal
 		delete(f.marker.Files, name)
 	}
 	return replaced, f.saveMarker(root)
+}
+
+// removeTemporaries deletes what a killed command has left of replaceFile. The folder's lock keeps other commands from using one.
+func (f *outputFolder) removeTemporaries(root *os.Root) {
+	pattern := f.markerName + "." + strings.Repeat("[A-Z2-7]", len(rand.Text()))
+	names, _ := fs.Glob(root.FS(), pattern)
+	for _, name := range names {
+		_ = root.Remove(name)
+	}
 }
 
 // addMissingHashes takes the files that the marker lists without a hash as they are, so that later edits are noticed.

@@ -18,6 +18,9 @@ const (
 	lockTimeout    = 2 * time.Minute // a command holds the lock only while it writes
 )
 
+// tryLock is a variable so that a test can make it fail.
+var tryLock = (*flock.Flock).TryLockContext
+
 // changeOutputFolder calls change with a folder that no other command writes meanwhile, and then prints its notes.
 func changeOutputFolder(
 	ctx context.Context, dir, markerName string, mayReplace bool, stderr io.Writer, change func(*outputFolder) error,
@@ -39,7 +42,8 @@ func changeOutputFolder(
 }
 
 // lockFolder creates a folder, and waits until it has the lock. The lock is on the folder itself, so it holds for every
-// path that leads there, and leaves no file to be published.
+// path that leads there, and leaves no file to be published. Some network drives can't lock a folder, and are
+// written without the lock.
 func lockFolder(ctx context.Context, dir string) (*flock.Flock, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, wrongInput(err)
@@ -51,14 +55,12 @@ func lockFolder(ctx context.Context, dir string) (*flock.Flock, error) {
 
 	waiting, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
-	_, err := lock.TryLockContext(waiting, lockRetryDelay)
+	_, err := tryLock(lock, waiting, lockRetryDelay)
 	switch {
-	case err == nil:
-		return lock, nil
-	case ctx.Err() != nil:
+	case err != nil && ctx.Err() != nil:
 		return nil, errInterrupted
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("another program keeps %s locked, so nothing was written; end it, and try again", dir)
 	}
-	return nil, fmt.Errorf("lock %s: %w", dir, err)
+	return lock, nil
 }

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/url"
 
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
 )
 
 const replayUsage = `Replays a recording and reports whether the result matches it. LINK is a link to a run, or the part of
@@ -21,7 +23,7 @@ violates an invariant, 4 the run does not match, 5 the run matches and its linea
 
 const linkUsage = `Converts a recording: prints the text for a link, or the link for a text or for the JSON that parley run
 prints. For a built-in scenario, such as raft-figure-8, it prints the script. To record a script,
-use parley run FILE -format link.
+use parley run FILE -format link. The text of an exported page begins with its line "figure".
 `
 
 const scenariosUsage = `Lists the built-in scenarios by name. parley link NAME prints a scenario's script, and /#s=NAME
@@ -79,6 +81,10 @@ func linkCommand(ctx context.Context, c *invocation) error {
 			return wrongInput(err)
 		}
 		text = replay.Address{Code: code}.String() + "\n"
+	}
+	if s.page != nil {
+		look, _ := url.QueryUnescape(s.look.Query().Encode())
+		text = scenario.FigureLine("name="+s.figureName+"&"+look) + text
 	}
 	_, err = io.WriteString(c.stdout, text)
 	return err

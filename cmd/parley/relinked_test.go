@@ -36,4 +36,9 @@ func TestAFigureOfAnEarlierGoIsTheSameFigure(t *testing.T) {
 	parley("", "check", "post.html").mustMatch(t, statusOK, "no errors")
 
 	exportFigure("moved.txt", "-name", "a").mustMatch(t, statusOK, `id="figure-a"`)
+
+	// Another spelling is no revision, so the figure still belongs to its script.
+	exportFigure("#"+linkOfGo126, "-name", "a").mustMatch(t, statusOK, "Replaced")
+	writeFiles(t, ".", map[string]string{"moved.txt": scriptOfGo126 + "at 500ms mark Two\n"})
+	exportFigure("moved.txt", "-name", "a").mustMatch(t, statusOK, "Replaced")
 }

@@ -127,11 +127,17 @@ func TestAnExportedPageIsItsFiguresSource(t *testing.T) {
 				t.Errorf("%s from %s gives another figure: %+v", link, source, again)
 			}
 			for _, command := range []string{"link", "run", "replay", "export"} {
-				if got, want := parley("", command, source), parley("", command, link); got.status != want.status || got.stdout != want.stdout {
+				got, want := parley("", command, source), parley("", command, link)
+				if command == "link" { // the text of a page is the whole figure
+					writeFiles(t, ".", map[string]string{"recovered.txt": got.stdout})
+					_, got.stdout, _ = strings.Cut(got.stdout, "\n")
+				}
+				if got.status != want.status || got.stdout != want.stdout {
 					t.Errorf("parley %s %s differs from that of %s: %.300v", command, source, link, got)
 				}
 			}
 		}
+		exportFigure("recovered.txt").mustMatch(t, statusOK, `id="figure-mine"`)
 	}
 
 	writeFiles(t, ".", map[string]string{"post.html": exportFigure("/learn/leader-crash").stdout})

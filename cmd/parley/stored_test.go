@@ -139,6 +139,18 @@ func TestStoredPageIsASource(t *testing.T) {
 	}
 }
 
+func TestStoredPageGivesAScriptThatCanBeEdited(t *testing.T) {
+	needSite(t)
+	dir, _ := copyStored(t, "article", "figures/.parley-export")
+	t.Chdir(dir)
+	recording := parley("", "link", "figures/a-stored-figure.html").stdout
+	writeFiles(t, ".", map[string]string{"run.txt": recording})
+	exportFigure("run.txt").mustMatch(t, statusOK, `Replaced .*a-stored-figure\.html`)
+
+	writeFiles(t, ".", map[string]string{"run.txt": strings.Replace(recording, "title A stored figure", "title Edited", 1)})
+	exportFigure("run.txt").mustMatch(t, statusOK, `Replaced .*a-stored-figure\.html`)
+}
+
 // Commit 8f9ce5a4e exported run.txt, with a marker of version 2. Of the figure, the fixture keeps only the page.
 func TestStoredMarkerKnowsItsFilesAndItsScript(t *testing.T) {
 	needSite(t)

@@ -37,8 +37,11 @@ func (c *Checker) checkExportedPage(ctx context.Context, p *Page, figure *Mentio
 	return run, cmp.Or(checkCover(figure, exported, run), checkPosterFile(ctx, p, figure, exported))
 }
 
-// checkWhole returns an error if p is an exported page that is cut short.
+// checkWhole returns an error if p is an exported page that is cut short, or has two versions in it.
 func (p *Page) checkWhole() error {
+	if p.isExported && p.hasConflict {
+		return fmt.Errorf("%s has a merge conflict; export the figure again with -replace", p.Name)
+	}
 	if p.isExported && !p.hasEnding {
 		return fmt.Errorf("%s is cut short; copy the whole file, or export the figure again with -replace", p.Name)
 	}

@@ -31,6 +31,8 @@ type Page struct {
 	isExported bool // it begins like a page of `parley export`
 	hasEnding  bool // it ends like one
 
+	hasConflict bool // Git has marked a merge conflict in it
+
 	ownSnippet string // the comment of a single page, with the HTML that shows it in an article
 	openFigure int    // while parsing: the number of the mention, from 1, whose <parley-play> is not closed yet; or 0
 
@@ -79,7 +81,7 @@ var lookAttributes = []string{"t", "until", "view", "mode", "theme", "lang", "sp
 
 // Parse finds the runs in a page. The content is HTML, or Markdown if the name has a Markdown extension.
 func Parse(name string, content []byte) *Page {
-	p := &Page{Name: name}
+	p := &Page{Name: name, hasConflict: bytes.Contains(content, []byte("\n<<<<<<< "))}
 	if isMarkdown(name) {
 		p.addMarkdown(content)
 	} else {
