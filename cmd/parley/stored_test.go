@@ -151,11 +151,18 @@ func TestStoredPageGivesAScriptThatCanBeEdited(t *testing.T) {
 	exportFigure("run.txt").mustMatch(t, statusOK, `Replaced .*a-stored-figure\.html`)
 }
 
-// Commit 8f9ce5a4e exported run.txt, with a marker of version 2. Of the figure, the fixture keeps only the page.
+// Each of these commits exported run.txt, with a marker of version 2. The first noted a plain source, and the second a stamp,
+// also of another figure. Of the files, the fixtures keep only the page of run.txt.
 func TestStoredMarkerKnowsItsFilesAndItsScript(t *testing.T) {
+	for _, commit := range []string{"8f9ce5a4e", "df76c81c7"} {
+		t.Run(commit, func(t *testing.T) { checkStoredMarker(t, commit) })
+	}
+}
+
+func checkStoredMarker(t *testing.T, commit string) {
 	needSite(t)
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/stored/8f9ce5a4e/article")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("testdata/stored/"+commit+"/article")); err != nil {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)
