@@ -56,12 +56,25 @@ func (r *Room) hasLessonStep(step uint64) bool {
 	return r.lesson != "" && step >= 1 && step <= lessonStepMax
 }
 
-// expectLessonStep makes the World stop at a time, in nanoseconds. The time 0 cancels the stop. A time in the past is ignored.
+// expectLessonStep makes the World stop at a time, in nanoseconds. The time 0 cancels the stop. A time in the past is ignored,
+// and so is any time after the lesson's end, because no page would lead the room on from there.
 func (r *Room) expectLessonStep(nanos uint64) {
-	if at := consensus.Time(min(nanos, math.MaxInt64)); at == 0 || at >= r.world.Now() {
+	if at := consensus.Time(min(nanos, math.MaxInt64)); at == 0 || at >= r.world.Now() && !r.lessonEnded {
 		r.questions.lessonStopTime = at
 		r.questions.changed = true
 	}
+}
+
+// endLesson makes the results of the lesson's run final, and lets the run go on without it.
+func (r *Room) endLesson() {
+	// Such a question has waited behind the lesson's text. If it were closed, it would take the place of the last answer.
+	r.questions.list = slices.DeleteFunc(r.questions.list, func(q question) bool {
+		return q.Open && q.Kind != frame.QuestionFromLesson && len(q.Given) == 0
+	})
+
+	r.lessonEnded = true
+	r.sendFinalResults()
+	r.expectLessonStep(0)
 }
 
 // awaitsLessonStep reports whether the run has come to a step of the lesson that no page has asked or shown yet.

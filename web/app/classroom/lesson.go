@@ -55,9 +55,19 @@ func (mode *roomMode) updateLesson(f frame.Frame) {
 		mode.switchLesson(room.Status.Lesson)
 	}
 	mode.reportLessonFailure(hasJoined)
-	if q, ok := f.(frame.Questions); ok && q.LessonWait == frame.WaitsForOwner { // a relay can lose a request and keep the connection
-		progress.leading = lessonLeading{}
+
+	// A relay can lose a request and keep the connection. If that was to end the lesson, it may never wait for an owner.
+	switch f := f.(type) {
+	case frame.Questions:
+		if f.LessonWait == frame.WaitsForOwner {
+			progress.leading = lessonLeading{}
+		}
+	case frame.Room:
+		if progress.leading.lastExpectation.Verb == frame.EndLesson {
+			progress.leading.lastExpectation = frame.Conduct{}
+		}
 	}
+
 	switch f.(type) {
 	case frame.Opened:
 		*progress = roomLesson{lessonRun: progress.lessonRun, fetchFailed: progress.fetchFailed}

@@ -56,7 +56,8 @@ func (mode *roomMode) followRuns(f frame.Frame) {
 	}
 }
 
-// neverBegan reports whether a run is known to have been replaced in the lobby. The room lists all other runs, but it drops the oldest.
+// neverBegan reports whether a run is known to have been replaced in the lobby. The room lists
+// the other runs of a class, but it drops the oldest.
 func neverBegan(run uint32, earlier []frame.Earlier) bool {
 	mayBeDropped := len(earlier) > 0 && run < earlier[0].Number
 	return !mayBeDropped && !slices.ContainsFunc(earlier, func(e frame.Earlier) bool { return e.Number == run })

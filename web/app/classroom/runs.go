@@ -27,7 +27,9 @@ func (c *Classroom) LoadNextRun(name string) {
 		if name, ok := strings.CutPrefix(name, NextLessonPrefix); ok {
 			c.loadLesson(name, false /* playAtOnce */)
 		} else if name, ok := strings.CutPrefix(name, NextAlgorithmPrefix); ok {
-			c.ws.NewRuns.BeginAlgorithm(name)
+			if begin := func() { c.ws.NewRuns.BeginAlgorithm(name) }; !c.ws.DeferChoice(begin, nil) {
+				begin()
+			}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
@@ -248,9 +249,10 @@ func (c *Popover) fillTools(p *page.Page) {
 	room := p.Classroom.Room()
 	mayAct := room == nil || room.WhyCannotAct() == ""
 	mayActOnAll := mayAct && !traits.HidesClusterFaults
+	mayActOnLinks := mayActOnAll || mayAct && traits.OwnNode != consensus.None
 	addGroup(texts.Get("top.tools.cluster"), []tool{
 		{"split", mayActOnAll && hasLinks},
-		{"slow-link", mayAct && hasLinks},
+		{"slow-link", mayActOnLinks && hasLinks},
 		{"add-node", mayActOnAll && p.Actions.CanAddNode()},
 		{"edit-logs", p.Narrow && p.LogEditor.IsOffered()}, // a wide screen has a button under the logs
 	})

@@ -20,7 +20,7 @@ type Transport struct {
 	TimeText                      string
 	Speed                         playback.Speed
 	SpeedHint                     string
-	SpeedDisabled                 bool
+	SpeedDisabled, StepOnDisabled bool
 	ToEndHint                     string // of the button that jumps to the latest moment
 	AtEnd                         bool   // the cursor follows the latest moment
 	PaceLabel, PaceHint           string // how fast a figure plays, "" for none
@@ -83,6 +83,7 @@ func (c *Transport) adaptToRoom(p *player.Player, r *live.Room) {
 	c.SpeedHint = texts.Get("room.speed-all")
 	if why := r.WhyOwnersOnly(); why != "" {
 		c.SpeedDisabled, c.SpeedHint = true, why
+		c.StepOnDisabled = true
 	}
 }
 

@@ -1,6 +1,10 @@
 package pagetest
 
-import "testing"
+import (
+	"testing"
+
+	"parley/live/frame"
+)
 
 func TestAClosedTabCrashesItsNodeOnlyAfterTheLastStep(t *testing.T) {
 	c := holdClass(t, beginJourney(t, "raft"), 1, "leader-crash", 2, 3)
@@ -21,4 +25,27 @@ func TestAClosedTabCrashesItsNodeOnlyAfterTheLastStep(t *testing.T) {
 	}
 	Expect(t, "the page warns of the crash", c.Classroom.Room().NodesCrashWithTab(), true)
 	Expect(t, "the node is up after the lesson", closeLastTab(), false)
+}
+
+// Another tab of the teacher may be behind.
+func TestALateStopDoesNotFreezeAnEndedLesson(t *testing.T) {
+	c := holdClass(t, beginJourney(t, "raft"), 1, "leader-crash")
+	c.playToLastStep()
+	r := c.Classroom.Room()
+	stop := c.Side().Head.Time + ms
+	r.SendRequest(frame.Conduct{Verb: frame.ExpectStep, Value: uint64(stop)})
+	c.browser.Wait(90 * second)
+	Expect(t, "the run has gone on", c.Side().Head.Time > stop, true)
+}
+
+func TestNoQuestionToANodeDisplacesTheLastAnswer(t *testing.T) {
+	for _, name := range []string{"split-vote", "on-disk/safe"} {
+		c := holdClass(t, beginJourney(t, "raft"), 1, name, 0, 1, 2, 3)
+		c.playToLastStep()
+		for i, phone := range c.students {
+			if q := phone.Classroom.Room().ShownQuestion(); q != nil && q.Kind != frame.QuestionFromLesson && len(q.Given) == 0 {
+				t.Errorf("%s: phone %d shows %+v", name, i, q)
+			}
+		}
+	}
 }
