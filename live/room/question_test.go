@@ -652,3 +652,21 @@ func TestPauseStopsTheCountdown(t *testing.T) {
 		t.Errorf("the countdown has not run out: %+v", ada.asked)
 	}
 }
+
+func TestTheEndOfALessonWithdrawsAnUnansweredQuestionToANode(t *testing.T) {
+	l, tabs := class(t, "nodes 5\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\n", 65)
+	ada := tabs[0]
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	ada.conduct(frame.Play, 0, 0)
+	l.until(5 * Second)
+	isToNode := func(q frame.Question) bool { return q.Kind == frame.QuestionWillAccept }
+	if !slices.ContainsFunc(ada.asked.List, isToNode) {
+		t.Fatalf("the questions are %+v", ada.asked)
+	}
+
+	ada.conduct(frame.EndLesson, 0, uint64(ada.room.RunNumber))
+	l.until(Second)
+	if slices.ContainsFunc(ada.asked.List, isToNode) {
+		t.Errorf("after the end, the questions are %+v", ada.asked)
+	}
+}

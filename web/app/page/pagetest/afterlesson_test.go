@@ -37,15 +37,3 @@ func TestALateStopDoesNotFreezeAnEndedLesson(t *testing.T) {
 	c.browser.Wait(90 * second)
 	Expect(t, "the run has gone on", c.Side().Head.Time > stop, true)
 }
-
-func TestNoQuestionToANodeDisplacesTheLastAnswer(t *testing.T) {
-	for _, name := range []string{"split-vote", "on-disk/safe"} {
-		c := holdClass(t, beginJourney(t, "raft"), 1, name, 0, 1, 2, 3)
-		c.playToLastStep()
-		for i, phone := range c.students {
-			if q := phone.Classroom.Room().ShownQuestion(); q != nil && q.Kind != frame.QuestionFromLesson && len(q.Given) == 0 {
-				t.Errorf("%s: phone %d shows %+v", name, i, q)
-			}
-		}
-	}
-}
