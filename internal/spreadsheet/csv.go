@@ -17,6 +17,11 @@ func CSV(rows [][]string) string {
 		for i, cell := range row {
 			cells[i] = EscapeFormulas(cell)
 		}
+
+		// Where semicolons separate cells, a whole line is one cell, and "-,1+2" is a formula.
+		if len(cells) > 0 && cells[0] == "-" {
+			cells[0] = "'-"
+		}
 		_ = w.Write(cells) // writing to a string cannot fail
 	}
 	w.Flush()

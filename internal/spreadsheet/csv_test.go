@@ -9,3 +9,9 @@ func TestCSV(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestNoLineBeginsLikeAFormula(t *testing.T) {
+	if got, want := CSV([][]string{{"-", "1+2", "-"}}), "'-,1+2,-\r\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -138,5 +138,5 @@ func gradeHomework(request js.Value) (object, error) {
 	return object{"title": book.Title, "summary": book.Summary(), "sets": list(book.Sets), "csv": book.CSV(), "results": results, "tables": object{
 		"attention": table(book.Attention()), "mistakes": table(book.Mistakes()),
 		"students": table(book.Students()),
-	}, "format": book.Reading().Format, "headings": book.Reading().Headings}, nil
+	}, "format": book.Reading().Format, "headings": book.Reading().Headings, "headingRows": table(book.HeadingRows())}, nil
 }

@@ -117,26 +117,41 @@ async function assign() {
 /** @type {Choices} */
 const noChoices = {format: "", headings: "", set: 0};
 
+/** @type {{choices: Choices}} what belongs to the text in the form; another text gets another object */
+let sheet = {choices: noChoices};
+
+// forgetReport hides the report when its text is replaced, so that nobody saves it for the new one.
+function forgetReport() {
+    byID("report").hidden = true;
+    sheet = {choices: noChoices};
+}
+
 /**
  * showReading shows how a text was read, and grades it again when the teacher changes that.
- * @param {{format: string, headings: string}} reading
+ * @param {{format: string, headings: string, headingRows: {cells: string[]}[]}} reading
  * @param {string} text
  * @param {Choices} choices
  */
-function showReading({format, headings}, text, choices) {
+function showReading(reading, text, choices) {
+    const {format, headings, headingRows} = reading;
     byID("reading").querySelector(`[value=${format}]`).checked = true;
-    byID("headings").checked = headings === "yes";
+    const options = headingRows.map(
+        ({cells: [row, ...cells]}) => new Option(`${row}: ${cells.join(" | ").slice(0, 40)}`, row),
+    );
+    byID("headings").replaceChildren(byID("headings").options[0], ...options);
+    byID("headings").value = headings;
     byID("headings").parentElement.hidden = format === "text";
 
     byID("reading").onchange = async ({target}) => {
-        const choice = target.type === "radio" ? {format: target.value} : {headings: target.checked ? "yes" : "no"};
-        if (!(await grade(text, {...choices, ...choice, set: 0}))) {
+        const choice = target.type === "radio" ? {format: target.value, headings: ""} : {headings: target.value};
+        const graded = sheet;
+        if (await grade(text, {...choices, ...choice, set: 0})) {
+            target.focus();
+        } else if (graded === sheet) {
             // The last report stays, so that the teacher can choose again.
             byID("report").hidden = false;
-            showReading({format, headings}, text, choices);
+            showReading(reading, text, choices);
             byID("grade").querySelector("[role=alert]").scrollIntoView({block: "center"});
-        } else {
-            target.focus();
         }
     };
 }
@@ -149,11 +164,13 @@ async function gradeFile(file) {
     const form = byID("grade");
     const {text, problem} = await readTextFile(file, textMax);
     if (problem) {
+        byID("report").hidden = true; // it would pass for that of the file
         const alert = form.querySelector("[role=alert]");
         alert.textContent = form.getAttribute(`data-${problem.replace(" ", "-")}`);
         alert.scrollIntoView({block: "center"});
         return;
     }
+    forgetReport();
     form.elements.links.value = text;
     grade(text, noChoices);
 }
@@ -165,10 +182,14 @@ async function gradeFile(file) {
  * @returns {Promise<boolean>}
  */
 async function grade(text, choices) {
+    const graded = sheet;
     const report = await submit(byID("grade"), byID("report"), {do: "grade", text, ...choices});
-    if (!report) {
+    if (!report || graded !== sheet) {
+        byID("report").hidden = true; // the text may have been replaced while the grader was loading
         return false;
     }
+
+    sheet.choices = choices;
     showReading(report, text, choices);
     byID("report-title").textContent = report.title;
     byID("summary").textContent = report.summary;
@@ -217,8 +238,9 @@ addEventListener("drop", (event) => {
 addEventListener("DOMContentLoaded", () => {
     document.querySelector("main").onsubmit = (event) => {
         event.preventDefault();
-        event.target.id === "assign" ? assign() : grade(event.target.elements.links.value, noChoices);
+        event.target.id === "assign" ? assign() : grade(event.target.elements.links.value, sheet.choices);
     };
+    byID("grade").oninput = forgetReport;
     byID("open").onclick = () => byID("file").click();
     byID("file").onchange = ({target}) => {
         gradeFile(target.files[0]);

@@ -90,9 +90,18 @@ func Grade(lang *texts.Language, site, text string, chosen Reading, setIndex int
 // Reading returns how the text was read. Plain text has no headings.
 func (b *Book) Reading() Reading {
 	if b.sheet.header == nil {
-		return Reading{Format: b.sheet.format, Headings: "no"}
+		return Reading{Format: b.sheet.format, Headings: "none"}
 	}
-	return Reading{Format: b.sheet.format, Headings: "yes"}
+	return Reading{Format: b.sheet.format, Headings: strconv.Itoa(b.sheet.header.number)}
+}
+
+// HeadingRows returns the rows that could have the headings. Each has its number, and then its cells with text.
+func (b *Book) HeadingRows() (rows []Row) {
+	for _, r := range b.sheet.aboveLinks {
+		filled := slices.DeleteFunc(slices.Clone(r.cells), isBlank)
+		rows = append(rows, Row{Cells: slices.Insert(filled, 0, strconv.Itoa(r.number))})
+	}
+	return rows
 }
 
 // placeKey returns the key of the word for a record: row or line.

@@ -54,12 +54,12 @@ func TestTheTeacherOverridesTheRules(t *testing.T) {
 		chosen, shown Reading
 		firstCell     string // of the saved file
 	}{
-		{text, Reading{}, Reading{"tabs", "yes"}, "Zoe"},
-		{text, Reading{Headings: "no"}, Reading{"tabs", "no"}, "Column 1"},
-		{text, Reading{Format: "text", Headings: "yes"}, Reading{"text", "no"}, "Name"},
-		{text, Reading{Format: "commas", Headings: "yes"}, Reading{"commas", "yes"}, "Zoe sorry"},
-		{"a@u.example" + text, Reading{}, Reading{"tabs", "no"}, "Column 1"},
-		{"a@u.example" + text, Reading{Headings: "yes"}, Reading{"tabs", "yes"}, "a@u.exampleZoe"},
+		{text, Reading{}, Reading{"tabs", "1"}, "Zoe"},
+		{text, Reading{Headings: "none"}, Reading{"tabs", "none"}, "Column 1"},
+		{text, Reading{Format: "text", Headings: "1"}, Reading{"text", "none"}, "Name"},
+		{text, Reading{Format: "commas", Headings: "1"}, Reading{"commas", "1"}, "Zoe sorry"},
+		{"a@u.example" + text, Reading{}, Reading{"tabs", "none"}, "Column 1"},
+		{"a@u.example" + text, Reading{Headings: "1"}, Reading{"tabs", "1"}, "a@u.exampleZoe"},
 	} {
 		b, err := Grade(texts.For("en"), "", c.text, c.chosen, 0)
 		if err != nil {
@@ -158,5 +158,33 @@ func BenchmarkGrade(b *testing.B) {
 		if _, err := Grade(texts.For("en"), "", text, Reading{}, 0); err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+func TestOrdinarySpreadsheetsKeepTheirHeadings(t *testing.T) {
+	link := handIn("Student A", right)
+	for name, c := range map[string]struct {
+		text          string
+		chosen, shown Reading
+	}{
+		"padded rows":           {"ID,Name,Link,,,,\n0041,A," + link + ",,,,\n", Reading{}, Reading{"commas", "1"}},
+		"a tab before each ID":  {"ID,Name,Link\n\"\t0041\",A," + link + "\n\"\t0042\",B," + link + "\n", Reading{}, Reading{"commas", "1"}},
+		"a label and its value": {"Course,CS 101,\nID,Name,Link\n0041,A," + link + "\n", Reading{Headings: "2"}, Reading{"commas", "2"}},
+	} {
+		b, err := Grade(texts.For("en"), "", c.text, c.chosen, 0)
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		if b.Reading() != c.shown || !strings.HasPrefix(b.CSV(), "ID,Name,Link,") {
+			t.Errorf("%s is read as %+v, and saved as\n%s", name, b.Reading(), b.CSV())
+		}
+	}
+}
+
+func TestAnyRowAboveTheLinksIsOffered(t *testing.T) {
+	text := strings.Repeat("Course,,CS 101\n", 30) + "ID,Name,Link\n0041,A," + handIn("Student A", right) + "\n0042,B,\n"
+	rows := grade(t, text).HeadingRows()
+	if len(rows) != 31 || fmt.Sprint(rows[0].Cells, rows[30].Cells) != "[1 Course CS 101] [31 ID Name Link]" {
+		t.Errorf("the rows are %v", rows)
 	}
 }

@@ -2,6 +2,7 @@ package gradebook
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/consensus/lab/practice/homework"
@@ -10,7 +11,7 @@ import (
 // Reading says how a text is read. Where a field is empty, the rules decide.
 type Reading struct {
 	Format   string // one of Formats
-	Headings string // "yes" or "no"
+	Headings string // the number of their row, or "none"
 }
 
 // Formats are the tables that a text can be, by their separators, and plain text. Of equally good readings, the first wins.
@@ -22,11 +23,12 @@ var separators = map[string]byte{"tabs": '\t', "semicolons": ';', "commas": ','}
 
 // sheet is a text that was read as a table. Plain text has a record without cells for each link.
 type sheet struct {
-	format   string
-	header   *record // nil if there is none
-	records  []*record
-	width    int // the number of cells in the longest record; 0 for plain text
-	rowCount int // including blank rows
+	format     string
+	header     *record // nil if there is none
+	records    []*record
+	aboveLinks []*record // the rows that could be the header
+	width      int       // the number of cells in the longest record; 0 for plain text
+	rowCount   int       // including blank rows
 }
 
 // record is a row of a sheet.
@@ -76,9 +78,10 @@ func readPlain(text string) sheet {
 	return s
 }
 
-// findTable returns the reading of a text in which most rows are equally wide. In a table, most rows have several cells.
+// findTable reads a text with tabs, unless another separator makes a wider table whose rows are all equally wide. Without
+// tabs, it takes the reading in which most rows are equally wide. In a table, most rows have several cells.
 func findTable(text string) sheet {
-	best, bestShare := sheet{format: plainText}, -1.0
+	best, bestShare, bestWidth := sheet{format: plainText}, -1.0, 0
 	for _, format := range Formats[:len(separators)] {
 		s := sheet{format: format, records: splitRecords(text, separators[format])}
 		rows := slices.DeleteFunc(slices.Clone(s.records), func(r *record) bool { return len(r.cells) == 1 && isBlank(r.cells[0]) })
@@ -96,10 +99,9 @@ func findTable(text string) sheet {
 		isMail := (format == "tabs" || s.mayBeMail()) && !isRectangle && !slices.ContainsFunc(rows, s.hasLinkBesideCell)
 		switch share := float64(usualCount) / float64(len(rows)); {
 		case 2*splitCount <= len(rows) || isMail:
-		case format == "tabs": // they always end a cell, whereas a cell can have commas
-			return s
+		case best.format == "tabs" && (!isRectangle || width <= bestWidth): // a copied cell can have commas, but no tab
 		case share > bestShare:
-			best, bestShare = s, share
+			best, bestShare, bestWidth = s, share, width
 		}
 	}
 	return best
@@ -148,23 +150,34 @@ func (s *sheet) findLinks() {
 	}
 }
 
-// takeHeader makes the first full row the header, unless it is a student's. headings is as in Reading, and overrides that.
-// A row is full if most of its cells have text, which a title's don't.
-func (s *sheet) takeHeader(headings string) {
-	width, _ := usualWidth(s.records)
-	i := slices.IndexFunc(s.records, func(r *record) bool { return len(r.links) > 0 || 2*r.filledCount() > width })
-	if i < 0 || headings == "no" {
-		return
+// takeHeader sets one row above the links aside as the header. chosen is as in Reading.
+func (s *sheet) takeHeader(chosen string) {
+	firstLink := slices.IndexFunc(s.records, func(r *record) bool { return len(r.links) > 0 })
+	s.aboveLinks = slices.Clone(s.records[:max(0, firstLink)])
+
+	i := slices.IndexFunc(s.aboveLinks, func(r *record) bool { return strconv.Itoa(r.number) == chosen })
+	if chosen == "" {
+		i = s.findHeader()
+	}
+	if i >= 0 {
+		s.header = s.records[i]
+		s.records = slices.Delete(s.records, i, i+1)
+	}
+}
+
+// findHeader returns the index of the first full row, or -1 if that is a student's. A row is full if it has more than half as
+// many cells with text as the fullest, which a title hasn't. Empty cells don't count, because spreadsheets pad every row.
+func (s *sheet) findHeader() int {
+	fullest := 2
+	for _, r := range s.records {
+		fullest = max(fullest, r.filledCount())
 	}
 
-	if isStudent := len(s.records[i].links) > 0 || slices.ContainsFunc(s.records[i].cells, isEmailAddress); isStudent {
-		if headings != "yes" {
-			return
-		}
-		i = 0
+	i := slices.IndexFunc(s.aboveLinks, func(r *record) bool { return 2*r.filledCount() > fullest })
+	if i >= 0 && slices.ContainsFunc(s.records[i].cells, isEmailAddress) {
+		return -1
 	}
-	s.header = s.records[i]
-	s.records = slices.Delete(s.records, i, i+1)
+	return i
 }
 
 func (s *sheet) countLinks() (intact, all int) {
