@@ -169,6 +169,8 @@ func TestOrdinarySpreadsheetsKeepTheirHeadings(t *testing.T) {
 	}{
 		"padded rows":           {"ID,Name,Link,,,,\n0041,A," + link + ",,,,\n", Reading{}, Reading{"commas", "1"}},
 		"a tab before each ID":  {"ID,Name,Link\n\"\t0041\",A," + link + "\n\"\t0042\",B," + link + "\n", Reading{}, Reading{"commas", "1"}},
+		"a tab before each row": {"\tID,Name,Link\n\t0041,A," + link + "\n", Reading{}, Reading{"commas", "1"}},
+		"a row with more cells": {"ID,Name,Link\n0041,A," + link + "\n0042,B," + link + ",late,ill,seen\n", Reading{}, Reading{"commas", "1"}},
 		"a label and its value": {"Course,CS 101,\nID,Name,Link\n0041,A," + link + "\n", Reading{Headings: "2"}, Reading{"commas", "2"}},
 	} {
 		b, err := Grade(texts.For("en"), "", c.text, c.chosen, 0)

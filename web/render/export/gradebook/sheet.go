@@ -100,7 +100,7 @@ func findTable(text string) sheet {
 		switch share := float64(usualCount) / float64(len(rows)); {
 		case 2*splitCount <= len(rows) || isMail:
 		case best.format == "tabs" && (!isRectangle || width <= bestWidth): // a copied cell can have commas, but no tab
-		case share > bestShare:
+		case best.format == "tabs" || share > bestShare:
 			best, bestShare, bestWidth = s, share, width
 		}
 	}
@@ -165,15 +165,17 @@ func (s *sheet) takeHeader(chosen string) {
 	}
 }
 
-// findHeader returns the index of the first full row, or -1 if that is a student's. A row is full if it has more than half as
-// many cells with text as the fullest, which a title hasn't. Empty cells don't count, because spreadsheets pad every row.
+// findHeader returns the index of the first full row, or -1 if that is a student's. A row is full if it has text in more than
+// half of the table's width, which a title hasn't. That width is the usual one, without the padding that spreadsheets add.
 func (s *sheet) findHeader() int {
-	fullest := 2
+	fullest := 0
 	for _, r := range s.records {
 		fullest = max(fullest, r.filledCount())
 	}
+	usual, _ := usualWidth(s.records)
+	width := max(2, min(usual, fullest))
 
-	i := slices.IndexFunc(s.aboveLinks, func(r *record) bool { return 2*r.filledCount() > fullest })
+	i := slices.IndexFunc(s.aboveLinks, func(r *record) bool { return 2*r.filledCount() > width })
 	if i >= 0 && slices.ContainsFunc(s.records[i].cells, isEmailAddress) {
 		return -1
 	}
