@@ -54,6 +54,8 @@ func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []
 
 // writeFigures writes the files of figures. It returns a line for each file that it replaced, and each caption that moved.
 func writeFigures(ctx context.Context, folder *outputFolder, figures []*namedFigure, files map[string][]byte) (notes []string, err error) {
+	stampPlainSources(folder)
+
 	captionChanges := map[string][]string{} // by the path of the page
 	var refusals []error
 	for _, figure := range figures {
@@ -115,10 +117,9 @@ func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Expo
 		source = hashOf([]byte(next.Address()))
 	}
 
-	// Stored markers may have a plain source in place of a stamp.
 	noted, knowsSource := folder.marker.Sources[name]
-	isFromItsScript := knowsSource && (noted == stampOf(source, old) || noted == source)
-	isStampOfOld := noted == stampOf(noted, old)
+	writer := noted.writerOf(old)
+	isFromItsScript := source != "" && source == writer
 
 	// A lesson's page has only its name, and another folder may have a lesson of that name. If the marker doesn't say
 	// where the lesson came from, the name is all there is to compare.
@@ -132,22 +133,18 @@ func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Expo
 			`to discard the old one, export this one alone with -replace`, folder.path(name))
 	}
 
-	// After a revision, a stamp can stay, which spares merges a conflict. A plain source would undo the revision.
+	// After a revision, the stamp stays, which spares merges a conflict. The same figure may spell its link differently.
+	if isSame {
+		source = cmp.Or(source, writer)
+	}
 	switch {
-	case source != "":
-		folder.marker.Sources[name] = stampOf(source, next)
-	case isSame && isStampOfOld: // only the spelling of its link may have changed
-		folder.marker.Sources[name] = stampOf(noted, next)
-	case !isSame && !isStampOfOld:
-		delete(folder.marker.Sources, name)
+	case source == "" || source == noted.writerOf(next):
+	case source == writer: // the marker is saved first, and an interrupted export leaves the old page
+		folder.marker.Sources[name] = newStamp(source, old, next)
+	default:
+		folder.marker.Sources[name] = newStamp(source, next)
 	}
 	return nil
-}
-
-// stampOf returns the note that a source has written a figure: half a hash of each. It fits no other figure, so whatever a
-// merge makes of the marker, a script can't undo a revision that was made elsewhere. source may be another stamp of that source.
-func stampOf(source string, page article.Exported) string {
-	return fmt.Sprintf("%.12s%.12s", source, hashOf([]byte(page.Address())))
 }
 
 func isLesson(page article.Exported) bool {

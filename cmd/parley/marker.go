@@ -17,9 +17,9 @@ type marker struct {
 	// Files has the hash of each file. While a file is being replaced it has two, so an interruption leaves it recognizable.
 	// It has none if the marker was of version 1.
 	Files map[string][]string `json:"files"`
-	// Sources has, for the page of a figure, which source has written what; see stampOf. A source is the hash of the path
+	// Sources has, for the page of a figure, which source has written what; see [stamp]. A source is the hash of the path
 	// from the folder to a script or a lesson. For a lesson that comes with Parley, it is the hash of its address.
-	Sources map[string]string `json:"sources,omitempty"`
+	Sources map[string]stamp `json:"sources,omitempty"`
 
 	wasRepaired bool // the file had a merge conflict, or what is left of one
 }
@@ -27,7 +27,7 @@ type marker struct {
 const markerVersion = 2
 
 func newMarker() marker {
-	return marker{Version: markerVersion, Files: map[string][]string{}, Sources: map[string]string{}}
+	return marker{Version: markerVersion, Files: map[string][]string{}, Sources: map[string]stamp{}}
 }
 
 // parseMarker reads a marker, and repairs it if a merge has broken it.

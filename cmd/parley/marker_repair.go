@@ -14,8 +14,8 @@ var (
 	gitConflict = regexp.MustCompile(`(?ms)^<{7}(?: [^\n]*|\r)?\n(.*?)(?:^\|{7}\s.*?)?^={7}\r?\n(.*?)^>{7}(?: [^\n]*|\r)?$`)
 
 	// markerEntry matches a name, the bracket that only an entry of Files has, and the hashes.
-	markerEntry       = regexp.MustCompile(`("(?:[^"\\\n]|\\.)*")\s*:\s*(\[?)((?:\s*"[0-9a-f]{24}"\s*,?)+)`)
-	markerHash        = regexp.MustCompile(`[0-9a-f]{24}`)
+	markerEntry       = regexp.MustCompile(`("(?:[^"\\\n]|\\.)*")\s*:\s*(\[?)((?:\s*"[0-9a-f]{24}(?: [0-9a-f]{24})*"\s*,?)+)`)
+	markerValue       = regexp.MustCompile(`[0-9a-f]{24}(?: [0-9a-f]{24})*`)
 	markerVersionLine = regexp.MustCompile(`"version"\s*:\s*\d+`)
 )
 
@@ -57,11 +57,11 @@ func salvageMarker(content []byte) (marker, error) {
 		if json.Unmarshal(entry[1], &name) != nil || !fs.ValidPath(name) {
 			continue
 		}
-		hashes := markerHash.FindAllString(string(entry[3]), -1)
+		values := markerValue.FindAllString(string(entry[3]), -1)
 		if isFile := len(entry[2]) > 0; isFile {
-			m.addHashes(name, hashes)
+			m.addHashes(name, values)
 		} else {
-			m.addSource(name, hashes[0])
+			m.addSource(name, stamp(values[0]))
 		}
 	}
 	return m, nil
@@ -71,10 +71,9 @@ func (m *marker) addHashes(name string, hashes []string) {
 	m.Files[name] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.Files[name], hashes))))
 }
 
-// addSource notes the source of a page. If it has another one, the page may be from either, so neither may replace it unasked.
-func (m *marker) addSource(name, source string) {
-	if other, ok := m.Sources[name]; ok && other != source {
-		source = hashOf([]byte(other + source))
+func (m *marker) addSource(name string, noted stamp) {
+	if other, ok := m.Sources[name]; ok {
+		noted = other.merge(noted)
 	}
-	m.Sources[name] = source
+	m.Sources[name] = noted
 }

@@ -113,7 +113,7 @@ func TestARevisionEndsASourceWithoutAStamp(t *testing.T) {
 	fromScript := thisRelease.figure("a", "a.txt", oneRun, "")
 	saveFigure(fromScript).mustMatch(t, statusOK, "^$")
 	earlier, _ := readOutputFolder("figures", exportMarker, false)
-	earlier.marker.Sources["a.html"] = sourceID("figures", "a.txt")
+	earlier.marker.Sources["a.html"] = stamp(sourceID("figures", "a.txt"))
 	writeFiles(t, "figures", map[string]string{exportMarker: string(earlier.marker.encode())})
 
 	replaceFigure(thisRelease.figure("a", "", otherRun, "")).mustMatch(t, statusOK, "Replaced")

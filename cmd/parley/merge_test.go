@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -82,6 +83,9 @@ func TestNoMergeLosesARevision(t *testing.T) {
 			return c
 		}
 		base := checkout{}.withScripts(t, "t=0", "a", "c", "e")
+		if seed%2 == 1 { // a stored marker, whose sources name no figure
+			base["figures/"+exportMarker] = regexp.MustCompile(` [0-9a-f]{24}`).ReplaceAllString(base["figures/"+exportMarker], "")
+		}
 		ours, theirs := change(base), change(base)
 
 		// Where both have changed a file, the second author's stays.
@@ -122,4 +126,27 @@ func TestEditsOfNeighboringScriptsMergeCleanly(t *testing.T) {
 			t.Errorf("c and %s conflict:\n%s", name, merged)
 		}
 	}
+}
+
+func TestAScriptThatBothAuthorsHaveEditedStillBuilds(t *testing.T) {
+	base := checkout{}.withScripts(t, "t=0", "a")
+	ours, theirs := base.withScripts(t, "t=1", "a"), base.withScripts(t, "t=2", "a")
+	marker, _ := mergeMarkers(t, base, ours, theirs, "--quiet")
+	for _, side := range []checkout{ours, theirs} {
+		side["figures/"+exportMarker], side["scripts/a.txt"] = marker, "t=3"
+		side.in(t, func() { buildScript(t, "a").mustMatch(t, statusOK, "Repaired", "Replaced") })
+	}
+}
+
+func TestAnInterruptedExportCanBeRepeatedAfterAnotherEdit(t *testing.T) {
+	checkout{}.withScripts(t, "t=0", "a").in(t, func() {
+		// The marker is saved before the pages, so put the old page back.
+		old := textOfFile(t, "figures/a.html")
+		saveFigure(thisRelease.figure("a", "scripts/a.txt", oneRun, "t=1")).mustMatch(t, statusOK)
+		folder, _ := readOutputFolder("figures", exportMarker, false)
+		folder.marker.Files["a.html"] = append(folder.marker.Files["a.html"], hashOf([]byte(old)))
+		writeFiles(t, "figures", map[string]string{"a.html": old, exportMarker: string(folder.marker.encode())})
+
+		saveFigure(thisRelease.figure("a", "scripts/a.txt", oneRun, "t=2")).mustMatch(t, statusOK, "Replaced")
+	})
 }
