@@ -152,9 +152,9 @@ func TestStoredPageGivesAScriptThatCanBeEdited(t *testing.T) {
 }
 
 // Each of these commits exported run.txt, with a marker of version 2. The first noted a plain source, and the second a stamp,
-// also of another figure. Of the files, the fixtures keep only the page of run.txt.
+// after an edit of the script. Of the files, the fixtures keep only the page of run.txt.
 func TestStoredMarkerKnowsItsFilesAndItsScript(t *testing.T) {
-	for _, commit := range []string{"8f9ce5a4e"} {
+	for _, commit := range []string{"8f9ce5a4e", "eff394e47"} {
 		t.Run(commit, func(t *testing.T) { checkStoredMarker(t, commit) })
 	}
 }
