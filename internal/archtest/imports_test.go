@@ -171,8 +171,8 @@ var restrictions = []restriction{
 		pkgs:   []string{"consensus/...", "live/frame", "internal/phrase", "live/tab", "internal/threshold", "internal/wire"},
 		except: []string{"consensus/sim/scenario/scenariotest", "consensus/check/linearizability/oracle"},
 		only: []string{
-			"bytes", "cmp", "compress/flate", "encoding/base64", "encoding/binary", "encoding/csv", "encoding/hex", "encoding/json", "errors", "hash/crc32",
-			"io", "io/fs", "iter", "maps", "math", "math/bits", "reflect", "runtime", "slices", "sort", "strconv", "strings", "sync",
+			"bufio", "bytes", "cmp", "compress/flate", "encoding/base64", "encoding/binary", "encoding/csv", "encoding/hex", "encoding/json", "errors",
+			"hash/crc32", "io", "io/fs", "iter", "maps", "math", "math/bits", "reflect", "runtime", "slices", "sort", "strconv", "strings", "sync",
 			"unicode", "unicode/utf8",
 		},
 		because: "the same inputs give the same run on every platform: no clock, global randomness or I/O",
