@@ -38,7 +38,7 @@ func TestExtendedBrowsersIgnoreTheDesktop(t *testing.T) {
 			p.do("prefer a dark theme", command(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 				Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},
 			}))
-			p.do("open another page", chromedp.Navigate("data:text/html,"))
+			p.navigate("open another page", chromedp.Navigate("data:text/html,"))
 			expect(t, chromiumDriver{p}, "zh-CN 0 dark")
 		})
 	}

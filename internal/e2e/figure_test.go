@@ -303,7 +303,7 @@ func elsewhere(t testing.TB, s *Server, body string) string {
 // visit opens an address of another server.
 func (p *Page) visit(url string) {
 	p.t.Helper()
-	p.do("open "+url, chromedp.Navigate(url))
+	p.navigate("open "+url, chromedp.Navigate(url))
 }
 
 // evalInFrame evaluates an expression inside a frame of the page.

@@ -240,31 +240,31 @@ func (p *Page) do(what string, a chromedp.Action[chromedp.Void]) {
 // Go opens a path of the site and returns when the document is loaded.
 func (p *Page) Go(path string) {
 	p.t.Helper()
-	p.do("open "+path, chromedp.Navigate(p.Server.URL+path))
+	p.navigate("open "+path, chromedp.Navigate(p.Server.URL+path))
 }
 
 // Reload loads the page again.
 func (p *Page) Reload() {
 	p.t.Helper()
-	p.do("reload", chromedp.Reload())
+	p.navigate("reload", chromedp.Reload())
 }
 
 // Leave stops the page, because a playing run takes a third of a processor.
 func (p *Page) Leave() {
 	p.t.Helper()
-	p.do("leave the page", chromedp.Navigate("about:blank"))
+	p.navigate("leave the page", chromedp.Navigate("about:blank"))
 }
 
 // Back goes to the previous page of the tab's history.
 func (p *Page) Back() {
 	p.t.Helper()
-	p.do("go back", chromedp.NavigateBack())
+	p.navigate("go back", chromedp.NavigateBack())
 }
 
 // Forward goes to the next page of the tab's history.
 func (p *Page) Forward() {
 	p.t.Helper()
-	p.do("go forward", chromedp.NavigateForward())
+	p.navigate("go forward", chromedp.NavigateForward())
 }
 
 // Eval returns the value of a JavaScript expression, waiting for it if it is a promise.
