@@ -287,6 +287,14 @@ func TestEachEntryHasItsOwnBranches(t *testing.T) {
 	}
 }
 
+func TestBackWhileTheNextRunOpens(t *testing.T) {
+	_, p := newBranchedRun(t)
+	want := offered(p)
+	p.NewRuns.ChooseAlgorithm("multipaxos")
+	p.Go(-1)
+	pagetest.Expect(t, "after Back", offered(p), want)
+}
+
 func TestForwardReturnsToAWalkthrough(t *testing.T) {
 	_, p := newBranchedRun(t)
 	want := offered(p)
