@@ -180,7 +180,7 @@ type chromiumDriver struct{ *Page }
 func startChromium(t *testing.T) driver { return chromiumDriver{NewInFullBrowser(t, nil)} }
 
 func (c chromiumDriver) navigate(address string) error {
-	c.do("open "+address, chromedp.Navigate(address))
+	c.Page.navigate("open "+address, chromedp.Navigate(address))
 	return nil
 }
 

@@ -237,9 +237,13 @@ func TestExtendedShareDialog(t *testing.T) {
 	}
 	// A title goes into the link, also when the click that copies it ends the typing.
 	old := p.value("#share-link")
+	Eval[bool](p, `(window.copied = null, true)`)
 	p.Type("#share-title", "Two leaders")
 	p.Click(`[data-copy="link"]`)
-	p.Wait(`window.copied.startsWith(location.href) && window.copied !== ` + quote(old))
+	p.Wait(`window.copied !== null`)
+	if link, at := Eval[string](p, `copied`), p.Server.URL+p.address(); link == old || link != at {
+		t.Errorf("with a title, copied %s; the address bar has %s, and had %s", link, at, old)
+	}
 	p.Wait(`document.querySelector("#qr path") !== null`)
 	p.Press(kb.Escape)
 	p.Wait(`document.querySelector("#sharing") === null`)
