@@ -138,6 +138,8 @@ func claimPage(folder *outputFolder, figure *namedFigure, old, next article.Expo
 		source = cmp.Or(source, writer)
 	}
 	switch {
+	case source == "" && !isSame && noted.writerOf(next) != "": // the author has gone back to an earlier figure of the script
+		delete(folder.marker.Sources, name)
 	case source == "" || source == noted.writerOf(next):
 	case source == writer: // the marker is saved first, and an interrupted export leaves the old page
 		folder.marker.Sources[name] = newStamp(source, old, next)

@@ -150,3 +150,13 @@ func TestAnInterruptedExportCanBeRepeatedAfterAnotherEdit(t *testing.T) {
 		saveFigure(thisRelease.figure("a", "scripts/a.txt", oneRun, "t=2")).mustMatch(t, statusOK, "Replaced")
 	})
 }
+
+func TestAnEarlierFigureOfAScriptCanBeARevision(t *testing.T) {
+	checkout{}.withScripts(t, "t=0", "a").in(t, func() {
+		edited := thisRelease.figure("a", "scripts/a.txt", oneRun, "t=1")
+		saveFigure(edited).mustMatch(t, statusOK, "Replaced")
+		replaceFigure(thisRelease.figure("a", "", oneRun, "t=0")).mustMatch(t, statusOK, "Replaced")
+
+		saveFigure(edited).mustMatch(t, statusUsage, "holds another figure")
+	})
+}
