@@ -88,6 +88,17 @@ func TestUndoInTabsSurvivesAReload(t *testing.T) {
 	}
 }
 
+func TestUndoInTabsSurvivesTheLossOfEitherCopy(t *testing.T) {
+	for _, losesStorage := range []bool{true, false} {
+		b, first, node := inTabs(t)
+		first.Acted(func() { first.Actions.CrashOrRestart(2) })
+
+		first = b.Unload(first, losesStorage)
+		first.Acted(first.History.Undo)
+		pagetest.Expect(t, "after Undo", node.ActionsOf(0), "crash n1")
+	}
+}
+
 func TestActingInThePastOfTabs(t *testing.T) {
 	_, first, node := inTabs(t)
 	first.JumpTo(consensus.Second / 2)
