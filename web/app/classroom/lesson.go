@@ -75,25 +75,35 @@ func (mode *roomMode) updateLesson(f frame.Frame) {
 	case frame.Joined: // requests may have been lost with the last connection
 		progress.leading = lessonLeading{}
 	case frame.Head, frame.Questions, frame.ResponsesChecked, nil:
-		progress.framesSinceSearch++
-		hasRun := mode.ws.Player.Phase() == player.Running && mode.openedRun == room.Status.RunNumber
-		if len(progress.steps) == 0 || !hasRun {
-			return
+		mode.followLesson()
+	case frame.Room: // no other frame follows if the room begins to play when nothing is left to happen
+		if room.Side().Head.State == frame.Idle {
+			mode.followLesson()
 		}
+	}
+}
 
-		// "No answer was wrong" is true of every response that has not been checked. A hidden tab doesn't ask by rendering.
-		if side := room.Side(); !side.Run.AllResponsesChecked() {
-			side.RequestVerdict()
-			return
-		}
-		lacksText := progress.shownStep < max(1, int(room.Questions.LessonStep))
-		lacksAnswer := len(progress.places) < room.LastAskedStep()
-		if room.IsOwner() || lacksText || lacksAnswer || progress.framesSinceSearch >= framesPerSearch {
-			progress.findSteps(room)
-		}
-		if room.IsOwner() && room.IsConnected() && room.Status.IsLessonRunning() {
-			mode.leadLesson()
-		}
+// followLesson looks for the steps that the run has reached. An owner's page then leads the room on.
+func (mode *roomMode) followLesson() {
+	progress, room := &mode.lesson, mode.room
+	progress.framesSinceSearch++
+	hasRun := mode.ws.Player.Phase() == player.Running && mode.openedRun == room.Status.RunNumber
+	if len(progress.steps) == 0 || !hasRun {
+		return
+	}
+
+	// "No answer was wrong" is true of every response that has not been checked. A hidden tab doesn't ask by rendering.
+	if side := room.Side(); !side.Run.AllResponsesChecked() {
+		side.RequestVerdict()
+		return
+	}
+	lacksText := progress.shownStep < max(1, int(room.Questions.LessonStep))
+	lacksAnswer := len(progress.places) < room.LastAskedStep()
+	if room.IsOwner() || lacksText || lacksAnswer || progress.framesSinceSearch >= framesPerSearch {
+		progress.findSteps(room)
+	}
+	if room.IsOwner() && room.IsConnected() && room.Status.IsLessonRunning() {
+		mode.leadLesson()
 	}
 }
 
