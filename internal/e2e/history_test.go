@@ -55,7 +55,7 @@ func TestExtendedEntriesAreWrittenSparingly(t *testing.T) {
 	p.pause()
 	for range 120 {
 		Eval[bool](p, `document.body.dispatchEvent(new KeyboardEvent("keydown", {key: "ArrowRight", bubbles: true}))`)
-		p.awaitFrames()
+		p.settle()
 	}
 	if count := Eval[int](p, `writes.filter((at) => at > writes.at(-1) - 30000).length`); count > 80 {
 		t.Errorf("seeking has written the entry %d times in 30 seconds", count)
