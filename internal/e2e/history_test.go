@@ -20,18 +20,23 @@ func TestExtendedBackWhileThePageStarts(t *testing.T) {
 	p.pick("#algorithm", "multipaxos")
 	p.Wait(storedInEntry + `.includes("engine multipaxos")`)
 
-	// The program reads the entry's keys when it starts. It yields to the browser before it shows the page.
+	// The program reads the entry's keys when it starts. It then yields by a timer without a delay, which waits for Back here.
 	p.before(`const keys = Object.keys;
 		Object.keys = (object) => {
 			if (object === history.state && !window.wentBack) {
 				window.wentBack = true;
+				const isBack = new Promise((done) => addEventListener("popstate", done)), later = setTimeout;
+				window.setTimeout = (f, ...rest) => (rest.length > 0 ? later(f, ...rest) : isBack.then(() => later(f)));
 				history.back();
 			}
 			return keys(object);
 		};`)
 	p.Reload()
-	p.Wait(`window.wentBack && document.querySelector("#algorithm").value === "raft"`)
-	p.Wait(storedInEntry + `.includes("crash n1")`)
+	p.WaitFor(`[data-testid="node-1"][data-role="down"]`)
+	p.settle()
+	if !Eval[bool](p, `window.wentBack && `+storedInEntry+`.includes("crash n1")`) {
+		t.Error("the entry to which Back has led is overwritten")
+	}
 
 	Eval[bool](p, `(history.forward(), true)`)
 	p.Wait(`document.querySelector("#algorithm").value === "multipaxos"`)
