@@ -119,7 +119,7 @@ func (c *Classroom) ShowWall() {
 func (c *Classroom) LeaveWall() {
 	r := c.Room()
 	r.Purpose, c.opensAsWall, c.SeesCluster = live.ForVisitor, false, false
-	c.Platform.ShowAddress(c.roomAddress(r.ID), true /* replace */)
+	c.Platform.ShowAddress(c.roomAddress(r.ID))
 }
 
 // SetQuestionMode sets how the room asks questions. value is a frame.QuestionMode as a decimal number.

@@ -31,7 +31,7 @@ const stepAfterFailure = -1
 // messages to the article.
 func (c *Course) EnterFramedLesson(name, fragment string, send func(map[string]any)) *FramedLesson {
 	if name == lesson.PracticePath {
-		c.Platform.ShowAddress(homework.Path+"#"+fragment, true /* replace */)
+		c.Platform.ShowAddress(homework.Path + "#" + fragment)
 		c.enterPractice(homework.Path + "#" + fragment)
 	} else {
 		c.EnterLesson(lessonPath + name)

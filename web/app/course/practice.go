@@ -95,7 +95,7 @@ func (c *Course) Practice() *Practice {
 func (c *Course) OpenPractice(topic string) {
 	if c.ws.CheckCanReplace() {
 		address := strings.TrimSuffix(lesson.PracticePath+"/"+topic, "/")
-		c.Platform.ShowAddress(address, workspace.NewHistoryEntry)
+		c.ws.Navigate(address)
 		c.enterPractice(address)
 	}
 }

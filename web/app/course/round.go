@@ -159,7 +159,7 @@ func (p *Practice) EndRound() {
 	if p.Topic.Name == lesson.CoreParts[len(lesson.CoreParts)-1] {
 		p.Topic = lesson.PracticeTopic{Name: lesson.EndingTopic}
 		p.address = lesson.PracticePath + "/" + lesson.EndingTopic
-		p.course.Platform.ShowAddress(p.address, true /* replace */)
+		p.course.Platform.ShowAddress(p.address)
 		p.checkCore()
 	}
 }

@@ -112,7 +112,8 @@ func (w *window) load() {
 // navigate is Back for -1, and Forward for 1.
 func (w *window) navigate(by int) { w.history.Go(w.page, by) }
 
-func (w *window) ShowAddress(address string, replace bool) { w.history.Show(w.page, address, replace) }
+func (w *window) ShowAddress(address string) { w.history.Show(address) }
+func (w *window) AddEntry(address string)    { w.history.Add(w.page, address) }
 
 func (w *window) Reload() { w.invariants.add(w.load) }
 
@@ -182,7 +183,7 @@ func (w *window) render() {
 	if w.figure != nil {
 		w.figure.Report()
 	} else if w.page.HasNoAddress() {
-		w.ShowAddress("", true /* replace */)
+		w.ShowAddress("")
 	}
 	if !w.page.Player.IsPlaying() {
 		w.page.Store.SaveRun()

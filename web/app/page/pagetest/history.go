@@ -14,6 +14,7 @@ import (
 type History struct {
 	entries []historyEntry
 	index   int
+	loaded  string // the address at which the page was loaded
 }
 
 type historyEntry struct {
@@ -26,15 +27,29 @@ func NewHistory(address string) *History {
 	return &History{entries: []historyEntry{{address: address}}}
 }
 
-// Address returns what the address bar shows.
-func (h *History) Address() string { return h.entries[h.index].address }
+// ShortLink returns the path of a short link. In tests, the link itself serves as its ID.
+func ShortLink(link string) string { return "s/" + link }
+
+// Address returns the address of the current entry. As in a browser, the page knows the run of a short link only if it was
+// loaded there.
+func (h *History) Address() string {
+	address := h.entries[h.index].address
+	if address == h.loaded {
+		return strings.TrimPrefix(address, ShortLink(""))
+	}
+	return address
+}
 
 // Load starts a new page at the current entry.
 func (h *History) Load(p *page.Page) {
 	entry := &h.entries[h.index]
 	entry.address = p.Classroom.TakeOwnerKey(entry.address)
-	p.StartAtEntry(entry.address, entry.work)
+	h.loaded = entry.address
+	p.StartAtEntry(h.Address(), entry.work)
 }
+
+// StartWith starts the page at a new entry with an address.
+func (p *Visitor) StartWith(address string) { p.StartAtEntry(address, nil) }
 
 // Store writes the page's work to the current entry.
 func (h *History) Store(p *page.Page) {
@@ -42,14 +57,17 @@ func (h *History) Store(p *page.Page) {
 	h.entries[h.index].work = p.HistoryEntry()
 }
 
-// Show implements ShowAddress for a page.
-func (h *History) Show(p *page.Page, address string, replace bool) {
-	if !replace {
-		h.Store(p)
-		h.index++
-		h.entries = append(h.entries[:h.index], historyEntry{})
-	}
+// Show implements ShowAddress.
+func (h *History) Show(address string) {
 	h.entries[h.index].address = strings.TrimPrefix(address, "#")
+}
+
+// Add implements AddEntry for a page.
+func (h *History) Add(p *page.Page, address string) {
+	h.entries[h.index].work = p.HistoryEntry()
+	h.index++
+	h.entries = append(h.entries[:h.index], historyEntry{})
+	h.Show(address)
 }
 
 // Go is Back for -1, and Forward for 1.

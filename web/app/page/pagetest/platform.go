@@ -123,7 +123,8 @@ func (o *Platform) SetKeepAwake(on bool) { o.Awake = on }
 
 func (o *Platform) Site() string                             { return "https://parley.example" }
 func (o *Platform) Server() string                           { return o.Site() }
-func (o *Platform) ShowAddress(address string, _ bool)       { o.Address = address }
+func (o *Platform) ShowAddress(address string)               { o.Address = address }
+func (o *Platform) AddEntry(address string)                  { o.Address = address }
 func (o *Platform) SaveFile(name, _, text string)            { o.SavedName, o.Saved = name, text }
 func (o *Platform) AskShortLinks(done func(bool))            { done(o.NoShortLinks) }
 func (o *Platform) Shorten(_ string, done func(_, _ string)) { o.Short = done }
