@@ -34,7 +34,7 @@ func resultLink(p problem.Problem, name string, a problem.Answer) string {
 
 func grade(t *testing.T, links ...string) *Book {
 	t.Helper()
-	b, err := Grade(texts.For("en"), "", strings.Join(links, "\n"), Reading{}, 0)
+	b, err := Grade(texts.For("en"), "", strings.Join(links, "\n"), Reading{}, "")
 	if err != nil {
 		t.Fatal(err)
 	}

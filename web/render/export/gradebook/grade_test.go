@@ -51,7 +51,7 @@ func TestGrade(t *testing.T) {
 		link("Old", "Eve", both, one), link("New", "李雷", both, one), link("New", "Ada", one, one), link("New", "ada", one, one),
 		link("New", "Ada", both, 0), link("New", `=1+"1",`, one, one), link("New", "Bob", zero, one)[:50], link("New", ""),
 	}, "\n")
-	b, err := Grade(texts.For("en"), "", text, Reading{}, 0)
+	b, err := Grade(texts.For("en"), "", text, Reading{}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,12 +72,12 @@ func TestGrade(t *testing.T) {
 		t.Errorf("CSV: %v\n%s", err, file)
 	}
 
-	if b, err = Grade(texts.For("en"), "", text, Reading{}, 1); err != nil {
+	if b, err = Grade(texts.For("en"), "", text, Reading{}, b.SetIDs[1]); err != nil {
 		t.Fatal(err)
 	}
 	expect(b.Students(), "Eve|2 of 2")
 	for count, ok := range map[int]bool{0: false, linksMax: true, linksMax + 1: false} {
-		if _, err := Grade(texts.For("en"), "", strings.Repeat("#hw1-cut ", count), Reading{}, 0); (err == nil) != ok {
+		if _, err := Grade(texts.For("en"), "", strings.Repeat("#hw1-cut ", count), Reading{}, ""); (err == nil) != ok {
 			t.Errorf("%d damaged links: %v", count, err)
 		}
 	}

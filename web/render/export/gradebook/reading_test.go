@@ -61,7 +61,7 @@ func TestTheTeacherOverridesTheRules(t *testing.T) {
 		{"a@u.example" + text, Reading{}, Reading{"tabs", "none"}, "Column 1"},
 		{"a@u.example" + text, Reading{Headings: "1"}, Reading{"tabs", "1"}, "a@u.exampleZoe"},
 	} {
-		b, err := Grade(texts.For("en"), "", c.text, c.chosen, 0)
+		b, err := Grade(texts.For("en"), "", c.text, c.chosen, "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -155,7 +155,7 @@ func BenchmarkGrade(b *testing.B) {
 	}
 	text := asFile(table, ',')
 	for b.Loop() {
-		if _, err := Grade(texts.For("en"), "", text, Reading{}, 0); err != nil {
+		if _, err := Grade(texts.For("en"), "", text, Reading{}, ""); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -173,7 +173,7 @@ func TestOrdinarySpreadsheetsKeepTheirHeadings(t *testing.T) {
 		"a row with more cells": {"ID,Name,Link\n0041,A," + link + "\n0042,B," + link + ",late,ill,seen\n", Reading{}, Reading{"commas", "1"}},
 		"a label and its value": {"Course,CS 101,\nID,Name,Link\n0041,A," + link + "\n", Reading{Headings: "2"}, Reading{"commas", "2"}},
 	} {
-		b, err := Grade(texts.For("en"), "", c.text, c.chosen, 0)
+		b, err := Grade(texts.For("en"), "", c.text, c.chosen, "")
 		if err != nil {
 			t.Fatal(name, err)
 		}

@@ -149,7 +149,7 @@ func TestRowWithoutLinkIsListed(t *testing.T) {
 
 func TestLargeTableIsRefused(t *testing.T) {
 	for _, rest := range []string{strings.Repeat("\nx\ty", 5000), strings.Repeat("\tx", 200), strings.Repeat("\n\t\t\t", 1_000_000)} {
-		if _, err := Grade(texts.For("en"), "", "a\t"+handIn("Ada", right)+rest, Reading{}, 0); err == nil || !strings.Contains(err.Error(), "5000 rows") {
+		if _, err := Grade(texts.For("en"), "", "a\t"+handIn("Ada", right)+rest, Reading{}, ""); err == nil || !strings.Contains(err.Error(), "5000 rows") {
 			t.Errorf("%.20q: %v", rest, err)
 		}
 	}
