@@ -38,6 +38,7 @@ func TestExtendedPictureShowsWhatItSaves(t *testing.T) {
 			t.Errorf("at %v, %q are out of view", size, hidden)
 		}
 		Eval[bool](p, `(parley.outside.save = (name, type, file) => {
+			window.savedAs = name;
 			window.saved = "data:" + type + ";base64," + btoa(Array.from(file, (b) => String.fromCharCode(b)).join(""));
 		}, true)`)
 		selectOption := func(id, index string) func() {
@@ -57,6 +58,9 @@ func TestExtendedPictureShowsWhatItSaves(t *testing.T) {
 			if !Eval[bool](p, `saved === `+still+`.src`) {
 				t.Errorf("at %v, the file differs from the preview after edit %d", size, i)
 			}
+		}
+		if name := Eval[string](p, `savedAs`); name != "raft-leader-crash.png" {
+			t.Errorf("the file is named %s", name)
 		}
 		p.Leave()
 	}
