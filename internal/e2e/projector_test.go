@@ -69,6 +69,7 @@ type hall struct {
 	*class
 	student    *bot.Bot
 	projectors []*Page
+	phones     []*Page
 }
 
 func newHall(t *testing.T) *hall {
@@ -113,6 +114,7 @@ func (h *hall) teach(name string) {
 		h.playUntil(span.Start)
 		h.do(frame.Conduct{Verb: frame.AskQuestion, Value: number})
 		h.look(name+", "+step.ID+", open", `.page:has(.answers button):not(:has([data-state="right"]))`, len(step.Answers))
+		h.lookAtPhones(name + ", " + step.ID)
 
 		h.do(frame.Conduct{Verb: frame.Pause})
 		h.answer(number)

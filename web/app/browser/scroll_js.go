@@ -75,6 +75,14 @@ func (b *browser) focusQuestion() {
 	}
 }
 
+// announceQuestion tells the page's scripts that a room has asked a new question, so that they close their menus and dialogs.
+func (b *browser) announceQuestion() {
+	if asked := b.page.Classroom.QuestionsAsked; asked != b.renderedAsked {
+		b.renderedAsked = asked
+		js.Global().Call("dispatchEvent", js.Global().Get("Event").New("parley-asked"))
+	}
+}
+
 // fitCard shrinks the type of the projector's card until its text fits, because nobody scrolls a projector.
 func (b *browser) fitCard() {
 	if !b.screen.Card.Open || !b.page.Traits().IsOnProjector {
