@@ -11,13 +11,13 @@ import (
 )
 
 // ExportFormats are the formats in which a run can be exported, in the order of the dialog. Each has a name,
-// a file name and a media type.
-var ExportFormats = [...]struct{ Name, File, Type string }{
-	{"ring", "parley-ring.svg", "image/svg+xml"},
-	{"flow", "parley-flow.svg", "image/svg+xml"},
-	{"moving", "parley-moving.svg", "image/svg+xml"},
-	{"mermaid", "parley.mmd", "text/plain"},
-	{"json", "parley.jsonl", "application/json"},
+// the end of its file name, and a media type.
+var ExportFormats = [...]struct{ Name, Suffix, Type string }{
+	{"ring", "-ring.svg", "image/svg+xml"},
+	{"flow", "-flow.svg", "image/svg+xml"},
+	{"moving", "-moving.svg", "image/svg+xml"},
+	{"mermaid", ".mmd", "text/plain"},
+	{"json", ".jsonl", "application/json"},
 }
 
 // ExportRequest describes a file to export.
@@ -46,7 +46,7 @@ func (s *Share) Export(name string, scene view.Scene) {
 
 		s.ExportStatus = texts.Get("export.making")
 		s.Platform.ExportFile(s.encodeRun(s.Side()), ExportRequest{
-			Format: format.Name, FileName: format.File, MediaType: format.Type, Scene: scene,
+			Format: format.Name, FileName: s.fileName() + format.Suffix, MediaType: format.Type, Scene: scene,
 			From: int64(from), Until: int64(until),
 		}, func(why string) {
 			s.ExportStatus = ""
@@ -71,8 +71,8 @@ func (s *Share) encodeRun(side *player.Side) [][]byte {
 
 // SaveRecording offers the recording as a file, which is named after its title.
 func (s *Share) SaveRecording() {
-	s.whenRenewed(func() {
-		name := cmp.Or(snippet.FileName(texts.Say(s.Title)), "parley")
-		s.Platform.SaveFile(name+".txt", "text/plain", s.Link.Text)
-	})
+	s.whenRenewed(func() { s.Platform.SaveFile(s.fileName()+".txt", "text/plain", s.Link.Text) })
 }
+
+// fileName returns the beginning of the names of the run's files.
+func (s *Share) fileName() string { return cmp.Or(snippet.FileName(texts.Say(s.Title)), "parley") }

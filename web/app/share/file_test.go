@@ -43,13 +43,14 @@ func newDownloads() (*Share, *downloads) {
 
 func TestAnExportCoversWhatWasSeenAndSaysHowItWent(t *testing.T) {
 	s, d := newDownloads()
+	s.Title = "Split brain"
 	for _, c := range []struct {
 		left        consensus.Time
 		from, until int64
 		why, status string
 	}{{-10, 0, 90, "too long", texts.Get("export.wrong", "why", "too long")}, {50, 50, 120, "", ""}} {
 		s.Export("moving", view.Scene{Run: &s.player.Sides[0].Run, TimelineStart: c.left, TimelineSpan: 100, Frontier: 120})
-		if o := d.order; o.FileName != "parley-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
+		if o := d.order; o.FileName != "split-brain-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
 			t.Errorf("%s from %d until %d is ordered, and the dialog says %q", o.FileName, o.From, o.Until, s.ExportStatus)
 		}
 		d.done(c.why)
