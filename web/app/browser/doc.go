@@ -5,6 +5,7 @@
 //	popover_js.go    the position of the popover, and the focus of dialogs
 //	scroll_js.go     scrolls changed content into view
 //	clicks_js.go     double clicks
+//	continue_js.go   a second press of Continue
 //	keys_js.go       the keyboard
 //	worker_js.go     the Web Workers that run Worlds
 //	storage_js.go    the storage that survives a reload
