@@ -124,3 +124,20 @@ func TestExtendedFigureFitsItsWrapper(t *testing.T) {
 		})()`)
 	}
 }
+
+func TestExtendedALinkToAMomentRestsThere(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	const isPlaying = `document.querySelector("#play").className.includes("i-pause")`
+	p := Open(t, "/embed?s=raft-leader-crash&t=m4")
+	p.Wait(ready)
+	p.settle()
+	if Eval[bool](p, isPlaying) {
+		t.Error("the figure plays by itself")
+	}
+	p.Click("#play")
+	p.Wait(isPlaying)
+
+	p.Go("/embed?s=raft-leader-crash&t=m4&loop=1")
+	p.Wait(ready + ` && ` + isPlaying)
+}

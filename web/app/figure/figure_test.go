@@ -635,3 +635,17 @@ func TestAFigureIsDividedLikeItsPictures(t *testing.T) {
 		t.Errorf("all rings have the same width: %v", widths)
 	}
 }
+
+func TestAFigureThatOpensPausedRestsUntilPlay(t *testing.T) {
+	f := &pagetest.Framed{Visitor: pagetest.NewVisitor(t, pagetest.Storage{})}
+	f.MetricOf = figure.Enter(f.Workspace, pagetest.LeaderCrash, snippet.Look{T: "m2"}, func(figure.Message) {})
+	f.MetricOf.OpensPaused = true
+	f.Load()
+	for range 50 {
+		f.Tick(100 * ms)
+	}
+	pagetest.Expect(t, "the moment after five seconds", f.Player.T(), 500*ms)
+
+	f.Do("play", "")
+	f.Until("playing on", func() bool { return f.Player.T() > 500*ms })
+}
