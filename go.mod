@@ -5,6 +5,7 @@ go 1.27.0
 tool github.com/vugu/vugu/cmd/vugugen
 
 require (
+	codeberg.org/go-fonts/dejavu v0.4.0
 	git.sr.ht/~sbinet/gg v0.8.0
 	github.com/VictoriaMetrics/metrics v1.45.1
 	github.com/andybalholm/brotli v1.4.0

@@ -301,12 +301,12 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 		d.Circle(display.Style{Fill: d.Dim.WithAlpha(.3)}, b.Center(), dotRadius)
 	case s.Kind == sequence.Loss:
 		d.Cross(display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}, b.Center(), dotRadius+.5)
-		d.drawLines(c.lines, origin, d.Text)
+		d.drawLines(c.lines, origin, d.Text, noFrame)
 	case c.title == "":
 		d.Circle(display.Style{Fill: d.Dim}, b.Center(), dotRadius)
-		d.drawLines(c.lines, origin, d.Text)
+		d.drawLines(c.lines, origin, d.Text, noFrame)
 	default:
-		d.drawLines(c.lines, origin, d.drawLabel(c, b, s.Change == sequence.Fault))
+		d.drawLines(c.lines, origin, d.drawLabel(c, b, s.Change == sequence.Fault), b)
 	}
 
 	isMarked := d.viewport.walkedStep == index+1
@@ -350,7 +350,10 @@ func (d *drawing) drawLabel(c *cell, b display.Box, isFault bool) (ink display.R
 	return ink
 }
 
-func (d *drawing) drawLines(lines []line, origin display.Point, ink display.RGBA) {
+var noFrame display.Box
+
+// drawLines keeps the lines within the width of their frame, except for notes, which stand beside it.
+func (d *drawing) drawLines(lines []line, origin display.Point, ink display.RGBA, frame display.Box) {
 	for i := range lines {
 		l := &lines[i]
 		style := display.Style{Fill: ink, FontSize: uint8(l.size), Bold: l.isBold, Align: display.Middle}
@@ -361,6 +364,10 @@ func (d *drawing) drawLines(lines []line, origin display.Point, ink display.RGBA
 		if at := origin.Add(l.box.Center()); at.X+l.box.W/2 > 0 && at.X-l.box.W/2 < d.grid.surfaceWidth {
 			if l.isNote { // an arrow would show between the words like hyphens
 				d.Rect(display.Style{Fill: d.Paper.WithAlpha(.8)}, at.X-l.box.W/2, at.Y-l.size/2, l.box.W, l.size, 0)
+			} else if frame != noFrame {
+				style = style.Within(l.text, frame.W)
+				half := style.WidestWidth(l.text) / 2
+				at.X = display.Clamp(at.X, frame.X+half, frame.X+frame.W-half)
 			}
 			d.Label(style, at.X, at.Y+l.size*baselineShift, l.text)
 		}
@@ -376,7 +383,7 @@ func (p *Picture) isAlarming(s *sequence.Step) bool {
 }
 
 func (d *drawing) drawBand(c *cell, y float64, isAlarming bool) {
-	d.drawLines(c.lines, display.Pt(0, y), d.drawBandBox(c.box, y, isAlarming))
+	d.drawLines(c.lines, display.Pt(0, y), d.drawBandBox(c.box, y, isAlarming), c.box)
 }
 
 // drawBandBox draws the background of a band, and returns the color for its text.
@@ -430,7 +437,7 @@ func (d *drawing) drawFoldHint() {
 		y = d.end
 	}
 	d.Rect(display.Style{Fill: d.Paper}, c.box.X, y+c.box.Y, c.box.W, c.box.H, 0)
-	d.drawLines(c.lines, display.Pt(0, y), d.Accent)
+	d.drawLines(c.lines, display.Pt(0, y), d.Accent, noFrame)
 }
 
 // drawWalker adds the element with which the keyboard and screen readers walk the steps; see Picture.Walk. The steps

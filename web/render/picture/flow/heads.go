@@ -225,5 +225,6 @@ func (d *drawing) drawValue(h *head, texts []string, center display.Point) {
 	}
 	size := display.Pt(textWidth(text, fontSizeMin, false)+padding, height)
 	d.drawBox(display.Style{Fill: fill}, display.BoxAround(center, size))
-	d.Label(display.Style{Fill: ink, FontSize: fontSizeMin, Align: display.Middle}, center.X, center.Y+fontSizeMin*baselineShift, text)
+	style := display.Style{Fill: ink, FontSize: fontSizeMin, Align: display.Middle}
+	d.Label(style.Within(text, size.X), center.X, center.Y+fontSizeMin*baselineShift, text)
 }

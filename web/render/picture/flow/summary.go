@@ -320,6 +320,10 @@ func (d *drawing) drawStrip(st *strip, y float64) {
 		if l.isBold {
 			style.Fill, style.Bold = d.TextOfHue(st.round.Hue), true
 		}
+		if st.round == nil { // the text stays on its band
+			style = style.Within(l.text, c.box.W)
+			x = min(x, c.box.X+c.box.W-style.WidestWidth(l.text))
+		}
 		style.Continues = i > 0 && c.lines[i-1].box.Y == l.box.Y
 		d.Label(style, x, y+l.box.Center().Y+l.size*baselineShift, l.text)
 	}

@@ -132,5 +132,6 @@ func (l *Base) WriteCentered(text string, b display.Box, style display.Style, si
 		style.Bold = false // Shorten measures regular text
 	}
 	style.FontSize, style.Align = uint8(size), display.Middle
-	l.Label(style, b.Center().X, b.Center().Y+size*.35, display.Shorten(text, b.W, size, display.Sans))
+	text = display.Shorten(text, b.W, size, display.Sans)
+	l.Label(style.Within(text, b.W), b.Center().X, b.Center().Y+size*.35, text)
 }

@@ -92,7 +92,10 @@ func (l *Base) writeTitleAndText(c *Cell, b display.Box, ink display.RGBA) {
 func (l *Base) writeTextAndNote(c *Cell, b display.Box, ink display.RGBA) {
 	size := min(13*l.Scale, b.H*.8)
 	if c.Note != "" && b.H >= 22 {
-		l.WriteCentered(c.Note, display.Box{X: b.X - 3, Y: b.Y + b.H*.52, W: b.W + 6, H: b.H * .42}, display.Style{Fill: ink}, min(3+6*l.Scale, b.H*.3))
+		const sizeMin, overhang = 9, 6 // a note shrinks before it is cut
+		note := display.Shorten(c.Note, b.W+overhang, sizeMin, display.Sans)
+		style := display.Style{Fill: ink, FontSize: uint8(max(sizeMin, min(3+6*l.Scale, b.H*.3))), Align: display.Middle}.Within(note, b.W-1)
+		l.Label(style, b.Center().X, b.Y+b.H*.73+float64(style.FontSize)*.35, note)
 		b.H, size = b.H*.64, min(size, b.H*.45)
 	}
 	l.WriteCentered(c.Text, b, display.Style{Fill: ink, Bold: true}, size)
