@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/cmd/parley/article"
 	"parley/internal/tier"
 )
 
@@ -140,12 +142,14 @@ func TestAScriptThatBothAuthorsHaveEditedStillBuilds(t *testing.T) {
 
 func TestAnInterruptedExportCanBeRepeatedAfterAnotherEdit(t *testing.T) {
 	checkout{}.withScripts(t, "t=0", "a").in(t, func() {
-		// The marker is saved before the pages, so put the old page back.
-		old := textOfFile(t, "figures/a.html")
-		saveFigure(thisRelease.figure("a", "scripts/a.txt", oneRun, "t=1")).mustMatch(t, statusOK)
-		folder, _ := readOutputFolder("figures", exportMarker, false)
-		folder.marker.Files["a.html"] = append(folder.marker.Files["a.html"], hashOf([]byte(old)))
-		writeFiles(t, "figures", map[string]string{"a.html": old, exportMarker: string(folder.marker.encode())})
+		edited, files := thisRelease.figure("a", "scripts/a.txt", oneRun, "t=1"), map[string][]byte{}
+		folder, err := readOutputFolder("figures", exportMarker, false)
+		if err := errors.Join(err, addPageFiles(files, edited)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := writeFigures(canceled(t), folder, []*namedFigure{edited}, files); !errors.Is(err, errInterrupted) {
+			t.Fatalf("the export ended with %v", err)
+		}
 
 		saveFigure(thisRelease.figure("a", "scripts/a.txt", oneRun, "t=2")).mustMatch(t, statusOK, "Replaced")
 	})
@@ -159,4 +163,42 @@ func TestAnEarlierFigureOfAScriptCanBeARevision(t *testing.T) {
 
 		saveFigure(edited).mustMatch(t, statusUsage, "holds another figure")
 	})
+}
+
+// withStamp returns the checkout with a marker in which the script of a figure has written all of some looks.
+func (c checkout) withStamp(t *testing.T, name string, looks ...string) checkout {
+	var pages []article.Exported
+	for _, look := range looks {
+		pages = append(pages, article.Exported{Link: oneRun, Look: look})
+	}
+	return c.in(t, func() {
+		folder, _ := readOutputFolder("figures", exportMarker, false)
+		folder.marker.Sources[name+".html"] = newStamp(sourceID("figures", "scripts/"+name+".txt"), pages...)
+		writeFiles(t, "figures", map[string]string{exportMarker: string(folder.marker.encode())})
+	})
+}
+
+func TestNoMergeUndoesAReturnToAnEarlierFigure(t *testing.T) {
+	current := checkout{}.withScripts(t, "t=0", "a", "c").withScripts(t, "t=1", "c")
+	for what, base := range map[string]checkout{"current": current, "stored": current.withStamp(t, "c", "t=0", "t=1")} {
+		ours := base.in(t, func() { replaceFigure(thisRelease.figure("c", "", oneRun, "t=0")).mustMatch(t, statusOK) })
+
+		for _, neighbor := range []string{"a", "b", "d"} {
+			for _, flag := range []string{"--quiet", "--ours", "--theirs", "--union"} {
+				t.Run(what+" marker, "+neighbor+flag, func(t *testing.T) {
+					merged := maps.Clone(ours)
+					merged["figures/"+exportMarker], _ = mergeMarkers(t, base, ours, base.withScripts(t, "t=2", neighbor), flag)
+					merged.in(t, func() { buildScript(t, "c").mustMatch(t, statusUsage, "holds another figure") })
+				})
+			}
+		}
+	}
+}
+
+func TestAScriptReplacesEitherFigureOfAStoredStamp(t *testing.T) {
+	for _, look := range []string{"t=0", "t=1"} {
+		stored := checkout{}.withScripts(t, look, "a").withStamp(t, "a", "t=0", "t=1")
+		stored["scripts/a.txt"] = "t=2"
+		stored.in(t, func() { buildScript(t, "a").mustMatch(t, statusOK, "Replaced") })
+	}
 }

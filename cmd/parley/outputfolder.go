@@ -123,6 +123,7 @@ func (f *outputFolder) update(ctx context.Context, files map[string][]byte, stal
 	for _, name := range stale {
 		delete(f.marker.Files, name)
 	}
+	f.settleStamps()
 	return replaced, f.saveMarker(root)
 }
 

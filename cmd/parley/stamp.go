@@ -7,8 +7,9 @@ import (
 	"parley/cmd/parley/article"
 )
 
-// A stamp notes which figures a source has written: the hash of the source, and then that of each figure, with spaces between
-// them. It fits no other figure, so whatever a merge makes of the marker, a script can't undo a revision that was made elsewhere.
+// A stamp notes which figure a source has written last: the hash of the source, a space, and the hash of the figure. It fits no
+// other figure, so whatever a merge makes of the marker, a script can't undo a revision that was made elsewhere.
+// During an export and after a conflict, it has two figures, because the page may hold either.
 type stamp string
 
 func newStamp(source string, pages ...article.Exported) stamp {
@@ -42,13 +43,24 @@ func (s stamp) merge(other stamp) stamp {
 	return stamp(strings.Join(ours, " "))
 }
 
-// stampPlainSources migrates the sources of a stored marker that name no figure: each has written the page that is there now.
-// It takes all at once, or a merge with another author's marker could bring one back after a revision.
-func stampPlainSources(folder *outputFolder) {
-	for name, noted := range folder.marker.Sources {
-		if !strings.Contains(string(noted), " ") {
-			page, _ := article.LoadExported(folder.path(name))
-			folder.marker.Sources[name] = newStamp(string(noted), page)
+// settleStamps leaves one figure in each stamp: the one in the folder if the stamp has it, and otherwise the last. A stamp
+// with an earlier figure would let the script undo an author's return to it.
+//
+// Stored markers have stamps with no figure or with several. All are settled at once, so that authors who share a folder make
+// the same changes, and no merge brings an unsettled stamp back.
+func (f *outputFolder) settleStamps() {
+	for name, noted := range f.marker.Sources {
+		fields := strings.Split(string(noted), " ")
+		source, figures := fields[0], fields[1:]
+		if len(figures) == 1 {
+			continue
+		}
+
+		page, _ := article.LoadExported(f.path(name))
+		if len(figures) == 0 || noted.writerOf(page) != "" {
+			f.marker.Sources[name] = newStamp(source, page)
+		} else {
+			f.marker.Sources[name] = stamp(source + " " + figures[len(figures)-1])
 		}
 	}
 }
