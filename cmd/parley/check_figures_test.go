@@ -67,3 +67,43 @@ func TestCheckComparesAProgramWithTheHashInItsName(t *testing.T) {
 		parley("", "check", dir).mustMatch(t, statusUsage, "does not match the hash in its name", "minifier")
 	}
 }
+
+func TestCheckWarnsOfASnippetThatIsTooLow(t *testing.T) {
+	inNewSite(t)
+	for what, export := range map[string]func() (snippet string){
+		"folder": func() string { return exportFigure("a.txt").stdout },
+		"single page": func() string {
+			parley("", "export", "a.txt", "-o", "a.html", "-replace").mustMatch(t, statusOK, "")
+			return regexp.MustCompile(`<div .*srcdoc=.*`).FindString(textOfFile(t, "a.html"))
+		},
+	} {
+		t.Run(what, func(t *testing.T) {
+			check := func(snippet string) result {
+				writeFiles(t, ".", map[string]string{"post.md": "# A post\n\n" + snippet})
+				return parley("", "check", "post.md")
+			}
+			wideHeight := func(snippet string) string {
+				return regexp.MustCompile(`clamp\((\d+)px`).FindStringSubmatch(snippet)[1]
+			}
+			const silence = "^1 figure or link, no errors\n$"
+
+			writeFiles(t, ".", map[string]string{"a.txt": "figure a view=ring\n" + firstPost})
+			low := export()
+			check(low).mustMatch(t, statusOK, silence)
+
+			writeFiles(t, ".", map[string]string{"a.txt": "figure a view=ring,logs,timeline,feed\n" + firstPost})
+			high := export()
+			check(low).mustMatch(t, statusOK,
+				`^warning: post\.md:3: .* `+wideHeight(low)+` px.* `+wideHeight(high)+` px.*paste .* again`, "no errors")
+			check(high).mustMatch(t, statusOK, silence)
+
+			if what == "folder" {
+				const tag = `<parley-play src="figures/a.html" `
+				check(tag+`height="`+wideHeight(high)+`">`).mustMatch(t, statusOK, "warning: .* on phones")
+				for _, attributes := range []string{``, `height="2000"`, `height="100" view="ring"`} {
+					check(tag+attributes+">").mustMatch(t, statusOK, silence)
+				}
+			}
+		})
+	}
+}

@@ -94,10 +94,7 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 	addDiagnostic(1, p.checkWhole())
 	addDiagnostic(p.programLine, c.checkProgram(ctx, p))
 
-	for _, m := range p.indentedByAccident() {
-		c.warn(p, m.Line, "this figure is indented, so Markdown shows it as code; "+
-			"remove the indentation, or use a fenced block if it is an example")
-	}
+	c.warnOfUnchecked(p)
 
 	figures := map[string]*Run{}  // by ID; nil for a figure whose run cannot be checked
 	hasWarned := map[error]bool{} // a page may mention a run many times
@@ -138,6 +135,22 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 func (c *Checker) warn(p *Page, line int, text string) {
 	if c.Warnings != nil {
 		fmt.Fprintln(c.Warnings, "warning:", formatAtLine(p.Name, line, text))
+	}
+}
+
+// warnOfUnchecked writes a warning for each line with a figure or a link that only the built site can tell from an example.
+func (c *Checker) warnOfUnchecked(p *Page) {
+	lines := map[int]bool{}
+	for _, m := range p.unchecked {
+		mayBeAnyPage := m.Element == "iframe" && m.embedsPage() && m.cover == ""
+		if !mayBeAnyPage && !c.isForeign(p, &m) && len(lines) < mentionsMax {
+			lines[m.Line] = true
+		}
+	}
+
+	for _, line := range slices.Sorted(maps.Keys(lines)) {
+		c.warn(p, line, "could not check this figure or link, because plain Markdown shows it as code or text; "+
+			"if your site generator shows it, check the built site; if it is an example, put it in a fenced block")
 	}
 }
 

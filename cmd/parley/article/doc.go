@@ -10,6 +10,7 @@
 //	exported.go    reads the run and the look of an exported page
 //	figurepage.go  checks an exported page and its program
 //	posters.go     finds posters that are not of their figure
+//	heights.go     finds figures that need more height than their article gives them
 //	captions.go    finds captions that readers never see
 //	sites.go       finds figures that the page's script cannot play
 //	replay.go      runs a recording again

@@ -10,14 +10,21 @@ import (
 	footnote "github.com/yuin/goldmark/v2/extension/ast"
 	"github.com/yuin/goldmark/v2/parser"
 	"github.com/yuin/goldmark/v2/text"
+	"github.com/yuin/goldmark/v2/util"
 )
 
 // jsxTag matches the start of a tag with an attribute such as style={{margin: 0}}. It is plain text in CommonMark, but
 // an element in MDX.
 var jsxTag = regexp.MustCompile(`^<[\w-]+\s[^<>]*=\{`)
 
-// addMarkdown records the runs in the links, images and HTML of a Markdown page. Code is skipped.
-func (p *Page) addMarkdown(source []byte) {
+var markdownParser = parser.New(parser.WithExtensions(extension.NewFootnoteParser()))
+
+// addMarkdown records the runs in the links, images and HTML of a Markdown page. Code is skipped. depth is 0, except
+// in [Page.addUnchecked].
+func (p *Page) addMarkdown(source []byte, depth int) {
+	document := markdownParser.Parse(source)
+	source = withoutInnerQuoteMarks(document, source)
+
 	lineAt := lineFinder(source)
 	decoder := text.NewDecoder() // the value of an autolink would keep its entities
 	addLink := func(n ast.Node, address text.SingleLineValue) {
@@ -28,15 +35,14 @@ func (p *Page) addMarkdown(source []byte) {
 	markup := bytes.ReplaceAll(source, []byte("<"), []byte(" "))
 	restore := func(start, stop int) { copy(markup[start:], source[start:stop]) }
 
-	document := parser.New(parser.WithExtensions(extension.NewFootnoteParser())).Parse(source)
-	isCited := citedFootnotes(document, source)
+	labelCounts := countFootnoteLabels(source)
 	_ = ast.Walk(document, func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
 		switch n := n.(type) {
 		case *footnote.FootnoteDefinition:
-			if !isCited[n.Label.Value(source)] { // readers never see it
+			if labelCounts[util.ToLinkReference(n.Label.Bytes(source))] == 1 { // it is not cited, so readers never see it
 				return ast.WalkSkipChildren, nil
 			}
 		case *ast.Link:
@@ -59,9 +65,13 @@ func (p *Page) addMarkdown(source []byte) {
 			for _, line := range n.Value.Segments() {
 				restore(line.Start, line.Stop)
 			}
+			if n.HTMLBlockKind >= ast.HTMLBlockKind6 { // the other kinds are comments, scripts and the like
+				withoutTags := bytes.ReplaceAll(n.Value.Bytes(source), []byte("<"), []byte(" "))
+				p.addUnchecked(lineAt(n.Value.Segments()[0].Start), withoutTags, depth)
+			}
 		case *ast.CodeBlock:
 			if n.CodeBlockKind == ast.CodeBlockKindIndented {
-				p.addIndented(lineAt(n.Value.Segments()[0].Start), n.Value.Bytes(source))
+				p.addUnchecked(lineAt(n.Value.Segments()[0].Start), n.Value.Bytes(source), depth)
 			}
 		case *ast.Text:
 			span := n.Value.Index()
@@ -77,16 +87,41 @@ func (p *Page) addMarkdown(source []byte) {
 	p.addElements(markup)
 }
 
-// citedFootnotes returns the set of the labels that a document refers to.
-func citedFootnotes(document ast.Node, source []byte) map[string]bool {
-	labels := map[string]bool{}
+// withoutInnerQuoteMarks returns a copy of source with spaces for the marks of block quotes between the lines of a block.
+// Such a > would end a tag that has several lines.
+func withoutInnerQuoteMarks(document ast.Node, source []byte) []byte {
+	plain := bytes.Clone(source)
 	_ = ast.Walk(document, func(n ast.Node, _ bool) (ast.WalkStatus, error) {
-		if reference, ok := n.(*footnote.FootnoteReference); ok {
-			labels[reference.Label.Value(source)] = true
+		var lines []text.Segment
+		switch n := n.(type) {
+		case *ast.HTMLBlock:
+			lines = n.Value.Segments()
+		case ast.BlockNode:
+			lines = n.Source()
+		}
+
+		for i := 1; i < len(lines); i++ {
+			for offset := lines[i-1].Stop; offset < lines[i].Start; offset++ {
+				if plain[offset] == '>' {
+					plain[offset] = ' '
+				}
+			}
 		}
 		return ast.WalkContinue, nil
 	})
-	return labels
+	return plain
+}
+
+var footnoteLabel = regexp.MustCompile(`\[\^((?:\\.|[^][\n])+)\]`)
+
+// countFootnoteLabels returns how often each label is written, its definition included. The syntax tree lacks some of
+// the citations, because goldmark minds the case of a label, and GitHub and others don't.
+func countFootnoteLabels(source []byte) map[string]int {
+	counts := map[string]int{}
+	for _, match := range footnoteLabel.FindAllSubmatch(source, -1) {
+		counts[util.ToLinkReference(match[1])]++
+	}
+	return counts
 }
 
 // lineFinder returns a function that gives the line of an offset in a text, from 1.
@@ -125,12 +160,25 @@ func (p *Page) readTagInText(source []byte, offset int, lineAt func(int) int) (i
 	return err == nil
 }
 
-// addIndented records the mentions in a block of indented code, which begins on the given line.
-func (p *Page) addIndented(line int, code []byte) {
-	var block Page
-	block.addElements(code)
-	for _, m := range block.Mentions {
+var indentation = regexp.MustCompile(`(?m)^[ \t]+`)
+
+// addUnchecked records the figures and links in a block of indented code or of HTML, which begins on the given line.
+// CommonMark reads no Markdown there, but MkDocs does in an admonition, and MDX in an element.
+func (p *Page) addUnchecked(line int, content []byte, depth int) {
+	const depthMax = 2 // HTML in indented code; without a limit, a page could be parsed once for each of its blocks
+	if depth == depthMax || !bytes.ContainsAny(content, "<[") {
+		return
+	}
+
+	block := Page{Name: p.Name}
+	block.addMarkdown(indentation.ReplaceAll(content, nil), depth+1)
+
+	found := slices.Concat(block.Mentions, block.unchecked)
+	for _, link := range block.Gotos {
+		found = append(found, Mention{Line: link.Line, Element: "a"})
+	}
+	for _, m := range found {
 		m.Line += line - 1
-		p.indented = append(p.indented, m)
+		p.unchecked = append(p.unchecked, m)
 	}
 }

@@ -3,10 +3,8 @@ package article
 import (
 	"bytes"
 	"errors"
-	"os"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
@@ -97,17 +95,4 @@ func (p *Page) checkTagInText(rest []byte) error {
 
 func (p *Page) addUnreadable(line int, err error) {
 	p.unreadable = append(p.unreadable, Diagnostic{p.Name, line, err})
-}
-
-// indentedByAccident returns the figures in indented code whose exported page exists, but is not shown by p. An example
-// usually names no real file, or stands beside its result.
-func (p *Page) indentedByAccident() []Mention {
-	return slices.DeleteFunc(slices.Clone(p.indented), func(m Mention) bool {
-		isShown := slices.ContainsFunc(p.Mentions, func(other Mention) bool { return other.RawAddress == m.RawAddress })
-		if isShown || !isHTML(m.RawAddress) || m.Element != "parley-play" && m.cover == "" {
-			return true
-		}
-		_, err := os.Stat(resolveReference(p.Name, m.RawAddress))
-		return err != nil
-	})
 }

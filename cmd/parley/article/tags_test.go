@@ -1,8 +1,6 @@
 package article
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -67,28 +65,6 @@ func TestUnreadableTags(t *testing.T) {
 			if !isRight {
 				t.Errorf("%s with %s: %v, want %q", name, c.page, mistakes, c.says)
 			}
-		}
-	}
-}
-
-func TestFigureThatIsIndentedByAccident(t *testing.T) {
-	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "a.html"), []byte(`<meta name="parley-recording" content="s=raft-leader-crash">`), 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	const figure = `<parley-play src="a.html"></parley-play>`
-	for page, isAccident := range map[string]bool{
-		"Text\n\n    " + figure:                                        true,
-		figure + "\n\n    " + figure:                                   false,
-		"Text\n\n```\n" + figure + "\n```":                             false,
-		"Text\n\n    <parley-play src=\"example.html\"></parley-play>": false,
-	} {
-		var warnings strings.Builder
-		checker := Checker{Warnings: &warnings}
-		mistakes := checker.Check(t.Context(), Parse(filepath.Join(dir, "post.md"), []byte(page)))
-		if strings.Contains(warnings.String(), "post.md:3: this figure is indented") != isAccident || len(mistakes) > 0 {
-			t.Errorf("%q: the mistakes are %v, and the warnings %q", page, mistakes, &warnings)
 		}
 	}
 }
