@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -75,4 +76,53 @@ func TestNamesInAFolderDifferInMoreThanCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	replaceFigure(renamed).mustMatch(t, statusOK)
+}
+
+func TestAPatternInAFolderWhoseNameLooksLikeOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFiles(t, ".", map[string]string{"post [draft]/a.txt": "", "post [draft]/old/b.txt": "", "post d/c.txt": "", "notes [/d.txt": ""})
+	for pattern, want := range map[string]string{
+		"post [draft]/*.txt":   "post [draft]/a.txt",
+		"post [draft]/*/*.txt": "post [draft]/old/b.txt",
+		"notes [/*.txt":        "notes [/d.txt",
+		"post [a-z]/*.txt":     "post d/c.txt",
+		"post [draft]/*.md":    "post [draft]/*.md",
+		"":                     "",
+	} {
+		if got := expandPatterns([]string{pattern}); len(got) != 1 || filepath.ToSlash(got[0]) != want {
+			t.Errorf("%q gives %q, want %q", pattern, got, want)
+		}
+	}
+}
+
+func TestADashIsStandardOutput(t *testing.T) {
+	inNewSite(t)
+	parley("", "export", "a.txt", "-format", "svg", "-o", "-").mustMatch(t, statusOK, "^<svg")
+	parley("", "export", "a.txt", "-o", "-").mustMatch(t, statusOK, "^<svg")
+	parley("", "export", "a.txt", "-format", "html", "-o", "-").mustMatch(t, statusOK, `href=\S*the-fix\.html`)
+	exportFigure("a.txt", "-o", "-").mustMatch(t, statusUsage, "cannot be combined")
+	if _, err := os.Stat("-"); err == nil {
+		t.Error(`there is a file named "-"`)
+	}
+}
+
+func TestAnExportSaysWhereItsSnippetWorks(t *testing.T) {
+	site := t.TempDir()
+	writeFiles(t, site, map[string]string{"post/post.md": ""})
+	t.Chdir(filepath.Join(site, "post"))
+
+	for _, c := range []struct{ dir, path, says string }{
+		{"assets/figures", "", `^.* figures/, .* an article in assets;.* -path \./assets/figures\n$`},
+		{"assets/figures/", "", `an article in assets;.* -path \./assets/figures\n$`},
+		{"../figures", "", `an article in \.\.;.* -path \.\./figures\n$`},
+		{"my post/figures", "", `-path "\./my post/figures"\n$`},
+		{"assets/figures", "/figures", "^$"},
+		{"figures", "", "^$"},
+		{"./figures/", "", "^$"},
+		{filepath.Join(site, "post", "figures"), "", "^$"},
+		{".", "", "^$"},
+	} {
+		saveWith(t.Context(), exportOptions{dir: c.dir, publicPath: c.path}, thisRelease.figure("a", "", oneRun, "")).
+			mustMatch(t, statusOK, c.says)
+	}
 }

@@ -17,10 +17,15 @@ var formatsByExtension = map[string]string{
 
 // chooseFormat takes the format from -o or -dir. isGiven says whether -format was given too.
 func (o *exportOptions) chooseFormat(isGiven bool) error {
+	if o.outFile != "" && (o.dir != "" || o.name != "") {
+		return errors.New("-o names the file, so it cannot be combined with -dir or -name")
+	}
+	if o.outFile == "-" { // standard output
+		o.outFile = ""
+	}
+
 	implied := formatsByExtension[strings.ToLower(filepath.Ext(o.outFile))]
 	switch {
-	case o.outFile != "" && (o.dir != "" || o.name != ""):
-		return errors.New("-o names the file, so it cannot be combined with -dir or -name")
 	case isGiven && implied != "" && implied != o.Format:
 		return fmt.Errorf("-format %s contradicts the extension of %s", o.Format, o.outFile)
 	case isGiven:

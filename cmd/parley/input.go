@@ -3,9 +3,11 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -71,8 +73,7 @@ func expandPatterns(args []string) (expanded []string) {
 	for _, arg := range args {
 		var matches []string
 		if _, err := os.Lstat(arg); err != nil {
-			matches, _ = filepath.Glob(arg) // a link may be a malformed pattern
-			matches = slices.DeleteFunc(matches, func(name string) bool { return isHidden(name) && !isHidden(arg) })
+			matches = slices.DeleteFunc(glob(arg), func(name string) bool { return isHidden(name) && !isHidden(arg) })
 		}
 		if len(matches) == 0 {
 			matches = []string{arg}
@@ -80,6 +81,20 @@ func expandPatterns(args []string) (expanded []string) {
 		expanded = append(expanded, matches...)
 	}
 	return expanded
+}
+
+// glob is like [filepath.Glob], but takes the folder with which a pattern begins literally if it exists, such as "post [draft]".
+func glob(pattern string) []string {
+	dir, _ := filepath.Split(pattern)
+	for dir != "" && !isDir(dir) {
+		dir, _ = filepath.Split(dir[:len(dir)-1])
+	}
+
+	matches, _ := fs.Glob(os.DirFS(cmp.Or(dir, ".")), filepath.ToSlash(pattern[len(dir):])) // a link may be a malformed pattern
+	for i, name := range matches {
+		matches[i] = filepath.Join(dir, name)
+	}
+	return matches
 }
 
 // interruptibleReader stops waiting for a terminal or a pipe when its context ends.

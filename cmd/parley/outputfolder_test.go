@@ -185,7 +185,7 @@ func TestExportReplacesOnlyItsOwnFiles(t *testing.T) {
 	needSite(t)
 	dir := t.TempDir()
 	export := func(stdin string, args ...string) result {
-		return parley(stdin, append([]string{"export", "-format", "html", "-dir", dir}, args...)...)
+		return parley(stdin, append([]string{"export", "-format", "html", "-dir", dir, "-path", "/figures"}, args...)...)
 	}
 
 	mine := map[string]string{"index.html": "mine"}
