@@ -14,7 +14,7 @@ import (
 func observeAfterElection(nodeCount int, lossRate int64, events ...trace.Event) (*Meter, Window) {
 	setup := scenario.Setup{Nodes: nodeCount, Clients: 2}
 	setup.Parameters[scenario.LossRate] = lossRate
-	m := NewMeter(Cluster{&spec.Protocol{Roles: []spec.RoleInfo{{}, {IsLeader: true}}}, &setup})
+	m := NewMeter(Cluster{&spec.Protocol{Roles: []spec.RoleInfo{{}, {IsLeader: true}}}, &setup}, nil)
 	for _, id := range consensus.FirstNodes(nodeCount).Members() {
 		m.Observe(&trace.Event{Kind: trace.Boot, Node: id})
 	}
@@ -32,7 +32,7 @@ func TestAnOutageBeginsWhenTheLeaderLosesItsMajority(t *testing.T) {
 			crashes = append(crashes, trace.Event{Kind: trace.Crash, T: consensus.Time(i), Node: consensus.NodeID(i + 1)})
 		}
 		m, w := observeAfterElection(nodeCount, 0, crashes...)
-		if _, got, _ := m.Leaderless(w); got != (Outage{tolerated + 1, w.To, true}) {
+		if _, got, _ := m.Leaderless(w); got != (Outage{From: tolerated + 1, To: w.To, Ongoing: true}) {
 			t.Errorf("%d nodes tolerate %d crashes, but the outage is %+v", nodeCount, tolerated, got)
 		}
 	}
@@ -51,7 +51,7 @@ func TestAnOutageIsVisibleFromItsFirstEvent(t *testing.T) {
 	m, w := observeAfterElection(3, 0, trace.Event{Kind: trace.Crash, T: 100, Node: 1})
 	_, _, after := m.Leaderless(w)
 	w.Events--
-	if _, _, before := m.Leaderless(w); before.Ongoing || after != (Outage{100, 100, true}) {
+	if _, _, before := m.Leaderless(w); before.Ongoing || after != (Outage{From: 100, To: 100, Ongoing: true}) {
 		t.Errorf("the last outage is %+v before the crash, and %+v after it", before, after)
 	}
 }
@@ -67,12 +67,12 @@ func TestBoundariesOfAnUnansweredPeriod(t *testing.T) {
 		events []trace.Event // after C1's request at time 0
 		want   Outage
 	}{
-		"the last client is served":  {[]trace.Event{e(response, 1, 10)}, Outage{0, 10, false}},
-		"one client still waits":     {[]trace.Event{e(invoke, 2, 5), e(response, 1, 10)}, Outage{10, 100, true}},
-		"two equally long waits":     {[]trace.Event{e(invoke, 2, 5), e(response, 1, 10), e(response, 2, 20)}, Outage{0, 10, false}},
-		"a new request at once":      {[]trace.Event{e(giveUp, 1, 10), e(invoke, 1, 10), e(response, 1, 30)}, Outage{0, 30, false}},
-		"a new request just after":   {[]trace.Event{e(giveUp, 1, 10), e(invoke, 1, 11), e(response, 1, 30)}, Outage{11, 30, false}},
-		"the new request also fails": {[]trace.Event{e(giveUp, 1, 10), e(invoke, 1, 11), e(giveUp, 1, 30)}, Outage{0, 30, false}},
+		"the last client is served":  {[]trace.Event{e(response, 1, 10)}, Outage{From: 0, To: 10}},
+		"one client still waits":     {[]trace.Event{e(invoke, 2, 5), e(response, 1, 10)}, Outage{From: 10, To: 100, Ongoing: true}},
+		"two equally long waits":     {[]trace.Event{e(invoke, 2, 5), e(response, 1, 10), e(response, 2, 20)}, Outage{From: 0, To: 10}},
+		"a new request at once":      {[]trace.Event{e(giveUp, 1, 10), e(invoke, 1, 10), e(response, 1, 30)}, Outage{From: 0, To: 30}},
+		"a new request just after":   {[]trace.Event{e(giveUp, 1, 10), e(invoke, 1, 11), e(response, 1, 30)}, Outage{From: 0, To: 30}},
+		"the new request also fails": {[]trace.Event{e(giveUp, 1, 10), e(invoke, 1, 11), e(giveUp, 1, 30)}, Outage{From: 0, To: 100, Ongoing: true}},
 	} {
 		m, w := observeAfterElection(3, 0, append([]trace.Event{e(invoke, 1, 0)}, c.events...)...)
 		if got := m.Unanswered(w); got != c.want {

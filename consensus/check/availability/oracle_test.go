@@ -102,7 +102,7 @@ func TestLeaderlessPeriodsMatchSampling(t *testing.T) {
 	const changes = 200
 	protocol := &spec.Protocol{Roles: []spec.RoleInfo{{}, {IsLeader: true}}, Operations: []spec.OperationInfo{{ChangesMembers: true}}}
 	for seed := range uint64(100) {
-		r, cluster, meter := rand.New(rand.NewPCG(seed, 0)), new(model), NewMeter(Cluster{protocol, &scenario.Setup{Nodes: modelNodes}})
+		r, cluster, meter := rand.New(rand.NewPCG(seed, 0)), new(model), NewMeter(Cluster{protocol, &scenario.Setup{Nodes: modelNodes}}, nil)
 		var isLed [changes]bool
 		var eventCounts [changes]int
 		lastFault := -1
@@ -154,13 +154,12 @@ func longestUnanswered(events []trace.Event, w Window) (longest consensus.Durati
 	}
 	events = append(slices.Clone(events), trace.Event{T: w.To})
 	for from := range isOpenAfter {
-		hasGap := false // nobody was waiting for a while, and no request has failed since
 		for to := from + 1; to < len(events) && isOpenAfter[from]; to++ {
 			e := events[to]
-			hasGap = e.Kind != trace.GiveUp && (hasGap || !isOpenAfter[to-1] && e.T > events[to-1].T)
-			if !hasGap {
-				longest = max(longest, e.T-max(events[from].T, w.From))
+			if isIdleTooLong := !isOpenAfter[to-1] && e.T > events[to-1].T+500*consensus.Millisecond; isIdleTooLong {
+				break
 			}
+			longest = max(longest, e.T-max(events[from].T, w.From))
 			if e.Kind == trace.Response {
 				break
 			}
@@ -172,14 +171,14 @@ func longestUnanswered(events []trace.Event, w Window) (longest consensus.Durati
 // Many events share their time. Each window is measured after the whole run, as when the page seeks backward.
 func TestUnansweredPeriodsMatchBruteForce(t *testing.T) {
 	for seed := range uint64(300) {
-		r, meter := rand.New(rand.NewPCG(seed, 0)), NewMeter(Cluster{&spec.Protocol{}, &scenario.Setup{Nodes: 1}})
+		r, meter := rand.New(rand.NewPCG(seed, 0)), NewMeter(Cluster{&spec.Protocol{Leadership: spec.LeaderNone}, &scenario.Setup{Nodes: 1}}, nil)
 		events, isWaiting, now := make([]trace.Event, 40), map[int]bool{}, consensus.Time(0)
 		for i := range events {
 			client, kind := 1+r.IntN(1+int(seed%3)), trace.Invoke
 			if isWaiting[client] {
 				kind = []trace.Kind{trace.Retry, trace.Response, trace.GiveUp}[r.IntN(3)]
 			}
-			now += consensus.Time(r.IntN(2) * r.IntN(20))
+			now += consensus.Time(r.IntN(2)*r.IntN(20)) * 50 * consensus.Millisecond
 			events[i], isWaiting[client] = clientEvent(kind, client, now), kind == trace.Invoke || kind == trace.Retry
 			meter.Observe(&events[i])
 		}

@@ -185,7 +185,7 @@ func (p *plan) newRun(lineCount int) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	meter := availability.NewMeter(availability.Cluster{Protocol: world.Protocol(), Setup: world.Setup()})
+	meter := availability.NewMeter(availability.Cluster{Protocol: world.Protocol(), Setup: world.Setup()}, nil /* isRead */)
 	return &run{script: script, world: world, meter: meter}, nil
 }
 

@@ -36,10 +36,10 @@ func (s *scanner) peek() string {
 	return rest
 }
 
-// nextIsEndpoint reports whether the next word names a node or a client.
+// nextIsEndpoint reports whether the next word names a node or a client, or is meant to.
 func (s *scanner) nextIsEndpoint() bool {
 	_, ok := endpointNamed(s.peek())
-	return ok
+	return ok || s.peek() == leaderWord
 }
 
 // takeRest consumes and returns the rest of the line.
@@ -150,6 +150,9 @@ func endpointNamed(word string) (consensus.NodeID, bool) {
 	return consensus.None, false
 }
 
+// leaderWord stands for a node in experiments, which find the leader first. A script must name it.
+const leaderWord = "leader"
+
 // parseEndpoint reads a node or a client.
 func parseEndpoint(word string) (consensus.NodeID, error) {
 	if id, ok := endpointNamed(word); ok {
@@ -157,6 +160,10 @@ func parseEndpoint(word string) (consensus.NodeID, error) {
 	}
 	if word == "" {
 		return consensus.None, errors.New("expected a node, for example n1")
+	}
+	if word == leaderWord {
+		return consensus.None, errors.New("name the node, such as n1, in place of leader; " +
+			"where the algorithm elects one, the line at 10ms timeout n1 makes N1 the first leader")
 	}
 	return consensus.None, phrase.Errorf(
 		"{1} is not a node or a client; nodes are n1, n2 and so on, clients are c1, c2 and so on",

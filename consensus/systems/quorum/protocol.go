@@ -10,6 +10,7 @@ import (
 // Algorithm returns quorum replication, for the catalog.
 func Algorithm() spec.Algorithm {
 	return spec.Algorithm{
+		Margins:  margins,
 		Protocol: &protocol, New: newNode, Describe: describe,
 		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
 		EncodeDisk: func(spec.Disk) ([]byte, error) {
@@ -241,4 +242,8 @@ var timerTable = []spec.TimerInfo{
 		Name: "hint delivery", IsChore: true, Effects: []spec.TimerEffect{{Label: "send hints"}},
 		Description: "When it expires, a node sends its hints to the replicas that it considers up.",
 	},
+}
+
+var margins = []spec.Margin{
+	{Options: []string{"request-timeout", "retry"}, Price: "Time until a request without a quorum fails"},
 }

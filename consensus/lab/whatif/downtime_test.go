@@ -1,0 +1,154 @@
+package whatif
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"parley/consensus/catalog"
+	"parley/consensus/lab/whatif/result"
+	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
+	"parley/internal/tier"
+)
+
+// The scripts in testdata model outages that people have reported in public.
+func reported(t testing.TB, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+var reportedOutages = map[string]struct {
+	want   []string
+	absent string
+}{
+	"a-follower-can-send-but-not-receive": {
+		[]string{"No service for 11.5 s in all, in 6 outages", "took 3.3 s", "deposed 6 times", "PreVote: on | Prevents it | Each election takes"},
+		"Nothing goes wrong",
+	},
+	"timeouts-below-the-latency": {
+		[]string{"No service for 12 s, from 2.0 s to the end", "option heartbeat 200ms | Prevents it | Wait before each election: 600ms", "PreVote: on | Keeps this leader"},
+		"A write waits",
+	},
+	"dead-servers-stay-members":       {[]string{"No service for 8 s, from 6.0 s", "only 2 of 4 voters running (up: N1, N4; down: N2, N3)"}, "Prevents it"},
+	"proposers-contend":               {[]string{"No service for 8 s, from 2.0 s to the end", "option back-off-min 50ms | Prevents it"}, "Nothing in this run"},
+	"a-rolling-restart-does-not-wait": {[]string{"No service for 3.4 s in all: 1.8 s from 6.1 s, then 1.5 s from 10.2 s"}, "Nothing goes wrong"},
+	"the-last-in-sync-broker-dies": {
+		[]string{"No service for 12 s", "eligible leader replicas | Prevents it", "enable: on | Helps here, but confirmed writes can be lost"}, "A write waits",
+	},
+	"load-and-no-fault":  {[]string{"Your run | Nothing goes wrong"}, "No service"},
+	"the-leader-crashes": {[]string{"Your run | No service for 0.6 s, from 3.0 s"}, "option"},
+}
+
+func TestReportedOutages(t *testing.T) {
+	for name, c := range reportedOutages {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			checkAdvice(t, reported(t, name), c.want, c.absent)
+		})
+	}
+}
+
+func BenchmarkReportedOutages(b *testing.B) {
+	for b.Loop() {
+		for name := range reportedOutages {
+			complete(must(Advise(parse(reported(b, name)))))
+		}
+	}
+}
+
+func TestAnOutageThatTheScriptCutsOff(t *testing.T) {
+	checkAdvice(t, "raft-dropped-pre-vote", []string{"stale PreVote | Prevents it"}, "Helps")
+}
+
+func TestAnOutageThatGoesOnIsNotCured(t *testing.T) {
+	checkAdvice(t, reported(t, "an-outage-that-is-not-over"), []string{"back-off-min 50ms | No service"}, "Prevents it")
+
+	// The longer timeout keeps the leader whose disk takes a second.
+	s := parse(reported(t, "a-leader-with-a-slow-disk-stays"))
+	keeps := append(changeOf(s, "option election-timeout-min 2400ms"), changeOf(s, "option election-timeout-max 4800ms")...)
+	if row := complete(must(New(s, []Change{keeps})))[1]; row.Effect.Helps() {
+		t.Errorf("got %s", row.Cells())
+	}
+}
+
+func TestAViolationIsNoCureForDowntime(t *testing.T) {
+	s := parse("raft-double-vote")
+	off := Change{{Kind: scenario.SwitchOff, Text: s.Setup.RulesOff[0]}}
+	s.Setup.RulesOff = nil
+	row := complete(must(New(s, []Change{off})))[1]
+	if row.Effect != result.Fails || !strings.Contains(cells(row), "Election Safety") {
+		t.Errorf("got %s", row.Cells())
+	}
+}
+
+func TestSlowResponsesAreNoOutage(t *testing.T) {
+	checkAdvice(t, "preset etcd\npace 2/s\nfor 20s\nat 5s latency 200ms", []string{"Your run | Nothing goes wrong"}, "No service")
+}
+
+func TestARaisedTimeoutIsTriedAtItsDefault(t *testing.T) {
+	const script = "nodes 3\nclients 4\npace 20/s\noption election-timeout-min 3s\noption election-timeout-max 6s\nfor 15s\n" +
+		"at 10ms timeout n1\nat 2s crash n1"
+	checkAdvice(t, script, []string{"option election-timeout-max 300ms | Prevents it", "after 150ms instead of 3s"}, "PreVote")
+}
+
+func TestAStarvedClientAndAFollowerThatNeverCatchesUp(t *testing.T) {
+	const starved = "engine synod\nnodes 3\nclients 2\npace 20/s\npatience 4s\nfor 6s\nat 1s pause n1 20s"
+	checkAdvice(t, starved, []string{"C1 got no response for", "while other clients were served"}, "Nothing goes wrong")
+
+	const lagging = "nodes 3\nclients 8\npace 100/s\noption snapshot-every 10\noption snapshot-piece 16\nfor 8s\n" +
+		"at 10ms timeout n1\nat 1s crash n3\nat 2s restart n3"
+	checkAdvice(t, lagging, []string{"A follower needs one snapshot after another", "option snapshot-keeps"}, "Nothing goes wrong")
+}
+
+func TestEachAlgorithmDeclaresItsMargins(t *testing.T) {
+	for _, p := range catalog.Known().Protocols {
+		algorithm := must(catalog.Algorithm(p.Name))
+		if len(algorithm.Margins) == 0 {
+			t.Errorf("%s has no margins", p.Name)
+		}
+		for _, m := range algorithm.Margins {
+			for _, name := range m.Options {
+				if p.OptionIndex(name) < 0 || m.Basis != "" && p.OptionIndex(m.Basis) < 0 || m.Price == "" {
+					t.Errorf("%s: %+v", p.Name, m)
+				}
+			}
+		}
+		for name := range algorithm.Prices {
+			if p.OptionIndex(name) < 0 {
+				t.Errorf("%s has a price for %s", p.Name, name)
+			}
+		}
+	}
+}
+
+func TestSampledOrdinaryRunsGetNoRemedy(t *testing.T) {
+	seeds := tier.Sample(1, 8)
+	for _, p := range catalog.Known().Protocols {
+		t.Run(p.Name, func(t *testing.T) {
+			t.Parallel()
+			for seed := range uint64(seeds) {
+				s := parse("engine " + p.Name + "\nclients 3\npace 10/s\nfor 8s")
+				s.Setup.Seed = seed + 1
+				table := withAllRows(must(New(s, nil)))
+				if row := table.Rows[0]; table.original.onlyWaits && len(row.Harm) > 0 {
+					t.Errorf("seed %d, without a fault: %s", s.Setup.Seed, phrase.English(strings.Join(row.Harm, "; ")))
+				}
+
+				for _, leader := range table.original.checks.Cluster.Leaders().Members() {
+					s.Duration *= 2
+					s.Insert(s.Duration/2, scenario.Action{Kind: scenario.Crash, Node: leader})
+					if table = withAllRows(must(New(s, nil))); table.original.onlyWaits && len(table.original.harm) > 0 {
+						t.Errorf("seed %d, with a crash of the leader: %s", s.Setup.Seed, cells(table.Rows[0]))
+					}
+					break
+				}
+			}
+		})
+	}
+}
