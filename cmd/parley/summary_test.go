@@ -121,3 +121,23 @@ func TestExtendedJudgeBuildsTheSkeleton(t *testing.T) {
 	}
 	parley("", "judge", ".").mustMatch(t, statusUsage, "typo.go:2")
 }
+
+func TestTheStoryStatesOutages(t *testing.T) {
+	story := func(name string) result {
+		return parley("", "run", "-format", "story", "../../consensus/lab/whatif/testdata/"+name+".txt")
+	}
+	story("dead-servers-stay-members").mustMatch(t, statusOK, `\nNo service for 8 s, from 6\.0 s\.\nNo quorum from 6\.0 s: only 2 of 4 voters`)
+	story("the-leader-crashes").mustMatch(t, statusOK, `3\.000 s  N1 crashes`, `\nNo service for 0\.6 s, from 3\.0 s\.\nVerdict`)
+	story("load-and-no-fault").mustMatch(t, statusOK, `\n\nVerdict`)
+	story("an-outage-that-is-not-over").mustMatch(t, statusOK, `Recovery: not by the end of the run`)
+}
+
+func TestWhatIfFitsItsColumnsAndHasLinesToPaste(t *testing.T) {
+	table := parley("", "run", "-format", "what-if", "../../consensus/lab/whatif/testdata/the-last-in-sync-broker-dies.txt")
+	table.mustMatch(t, statusOK, `\n# off kafka\.eligible-replicas `, `\noption unclean\.leader\.election\.enable on `)
+	for line := range strings.Lines(table.stdout) {
+		if len([]rune(line)) > 101 {
+			t.Errorf("this line is too long: %s", line)
+		}
+	}
+}

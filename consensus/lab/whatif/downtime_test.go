@@ -97,13 +97,20 @@ func TestARaisedTimeoutIsTriedAtItsDefault(t *testing.T) {
 	checkAdvice(t, script, []string{"option election-timeout-max 300ms | Prevents it", "after 150ms instead of 3s"}, "PreVote")
 }
 
-func TestAStarvedClientAndAFollowerThatNeverCatchesUp(t *testing.T) {
-	const starved = "engine synod\nnodes 3\nclients 2\npace 20/s\npatience 4s\nfor 6s\nat 1s pause n1 20s"
-	checkAdvice(t, starved, []string{"C1 got no response for", "while other clients were served"}, "Nothing goes wrong")
+func TestDowntimeThatIsNoOutage(t *testing.T) {
+	const starved = "nodes 3\nclients 3\npace 20/s\npatience 4s\nfor 6s\nat 10ms timeout n1\nat 1s crash n3\nat 2s request c3 via n3: set x 1"
+	checkAdvice(t, starved, []string{"C3 got no response for", "while other clients were served"}, "Nothing goes wrong")
 
-	const lagging = "nodes 3\nclients 8\npace 100/s\noption snapshot-every 10\noption snapshot-piece 16\nfor 8s\n" +
+	const readOnly = "engine redis\nclients 3\noption min-replicas-to-write 2\npace 20/s\nfor 12s\nat 2s crash n5"
+	checkAdvice(t, readOnly, []string{"Only reads were served for"}, "got no response")
+
+	const lagging = "nodes 3\nclients 8\npace 100/s\noption snapshot-every 10\noption snapshot-piece 16\noff raft.retain-entries\nfor 8s\n" +
 		"at 10ms timeout n1\nat 1s crash n3\nat 2s restart n3"
 	checkAdvice(t, lagging, []string{"A follower needs one snapshot after another", "option snapshot-keeps"}, "Nothing goes wrong")
+
+	const throttled = "nodes 3\nclients 8\npace 100/s\noption max-entries 2\noption inflight 1\nfor 9s\n" +
+		"at 10ms timeout n1\nat 1s latency n3 100ms"
+	checkAdvice(t, throttled, []string{"N3 was behind from", "option inflight 4 | Prevents it"}, "Nothing goes wrong")
 }
 
 func TestEachAlgorithmDeclaresItsMargins(t *testing.T) {

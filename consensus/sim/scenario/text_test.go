@@ -304,6 +304,8 @@ func TestRefusals(t *testing.T) {
 		{"at 1s heal", `write heal all`},
 		{"at 1s crash", `expected a node, for example n1`},
 		{"at 1s crash c1", `there are 5 nodes, n1 to n5`},
+		{"at 3s crash leader", leaderAdvice},
+		{"at 3s disk leader 30s", leaderAdvice},
 		{"at 1s crash x1", `"x1" is not a node or a client; nodes are n1, n2 and so on, clients are c1, c2 and so on`},
 		{"at 1s crash n1 n2", `expected the end of the line before "n2"`},
 		{"nodes 1\nat 1s crash n2", `there is 1 node, n1`},
@@ -586,3 +588,6 @@ func TestNoBreakSpacesInTextAreKept(t *testing.T) {
 		t.Errorf("the error does not name the invisible cause: %v", err)
 	}
 }
+
+const leaderAdvice = "name the node, such as n1, in place of leader; " +
+	"where the algorithm elects one, the line at 10ms timeout n1 makes N1 the first leader"
