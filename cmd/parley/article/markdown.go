@@ -11,6 +11,7 @@ import (
 	"github.com/yuin/goldmark/v2/parser"
 	"github.com/yuin/goldmark/v2/text"
 	"github.com/yuin/goldmark/v2/util"
+	"golang.org/x/net/html"
 )
 
 // jsxTag matches the start of a tag with an attribute such as style={{margin: 0}}. It is plain text in CommonMark, but
@@ -66,8 +67,7 @@ func (p *Page) addMarkdown(source []byte, depth int) {
 				restore(line.Start, line.Stop)
 			}
 			if n.HTMLBlockKind >= ast.HTMLBlockKind6 { // the other kinds are comments, scripts and the like
-				withoutTags := bytes.ReplaceAll(n.Value.Bytes(source), []byte("<"), []byte(" "))
-				p.addUnchecked(lineAt(n.Value.Segments()[0].Start), withoutTags, depth)
+				p.addUnchecked(lineAt(n.Value.Segments()[0].Start), proseOf(n.Value.Bytes(source)), depth)
 			}
 		case *ast.CodeBlock:
 			if n.CodeBlockKind == ast.CodeBlockKindIndented {
@@ -158,6 +158,30 @@ func (p *Page) readTagInText(source []byte, offset int, lineAt func(int) int) (i
 		p.addUnreadable(lineAt(offset), err)
 	}
 	return err == nil
+}
+
+// proseOf returns the text between the tags of some HTML, on its own lines. It leaves out comments and code.
+func proseOf(markup []byte) (prose []byte) {
+	codeDepth := 0
+	for tokens := html.NewTokenizer(bytes.NewReader(markup)); ; {
+		kind := tokens.Next()
+		raw := tokens.Raw()
+		switch {
+		case kind == html.ErrorToken:
+			return prose
+		case kind == html.TextToken && codeDepth == 0:
+			prose = append(prose, raw...)
+			continue
+		}
+		prose = append(prose, bytes.Repeat([]byte("\n"), bytes.Count(raw, []byte("\n")))...)
+
+		name, _ := tokens.TagName()
+		if isCode := slices.Contains([]string{"pre", "code", "script", "style"}, string(name)); isCode && kind == html.StartTagToken {
+			codeDepth++
+		} else if isCode && kind == html.EndTagToken {
+			codeDepth = max(0, codeDepth-1)
+		}
+	}
 }
 
 var indentation = regexp.MustCompile(`(?m)^[ \t]+`)

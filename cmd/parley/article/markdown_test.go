@@ -80,6 +80,7 @@ func TestPlacesThatCannotBeChecked(t *testing.T) {
 		"!!! note\n\n    '''\n    FIGURE\n    '''\n\n    'LINK'":                   0,
 		"Text\n\n    [a](https://shop.example/s/shoes) [b](/s/my-page)":            0,
 		"Text\n\n    <iframe src=\"demo.html\"></iframe>":                          0,
+		"<div><!-- LINK --></div>\n\n<div><pre>LINK</pre></div>":                   0,
 		"<!--\nLINK\n-->\n\n<pre>\nLINK\n</pre>":                                   0,
 		"<div>\n<a href=\"https://parley.example/s/raft-leader-crash\">[a](b)</a>": 0,
 	} {
