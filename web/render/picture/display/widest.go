@@ -56,3 +56,14 @@ func (s Style) Within(text string, width float64) Style {
 	}
 	return s
 }
+
+// ShortenWithin is like [ShortenCommand] followed by Within. A text that is cut anyway loses more letters, and keeps its size.
+func (s Style) ShortenWithin(text string, estimatedWidth, width float64) (Style, string) {
+	size := float64(s.FontSize)
+	short := ShortenCommand(text, estimatedWidth, size)
+	for short != text && short != "" && widestEms(short, false)*size > width {
+		estimatedWidth -= size / 3
+		short = ShortenCommand(text, estimatedWidth, size)
+	}
+	return s.Within(short, width), short
+}

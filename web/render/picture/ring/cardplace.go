@@ -38,7 +38,7 @@ func (l *layout) placeCards(left float64) bool {
 
 		l.cardLines[i] = l.card.lines
 		found := slices.ContainsFunc(degrees, fitsAt)
-		if !found && i == 0 && l.H < lowHeight && l.card.lines > 1 { // its second line would hang beside N2
+		if isCrowded := len(l.Nodes) > 5 || i == 0 && l.H < lowHeight; !found && isCrowded && l.card.lines > 1 { // a line would hang beside a neighbor
 			l.cardLines[i] = 1
 			found = slices.ContainsFunc(degrees, fitsAt)
 		}
