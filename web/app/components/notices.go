@@ -41,16 +41,19 @@ func newNotices(p *page.Page) (list []Notice) {
 		})
 	}
 
+	hasIncident := false
 	for _, s := range p.Player.Sides {
 		if !s.HasRun() {
 			continue
 		}
 		if notice, ok := incidentNotice(p, s); ok {
 			list = append(list, notice)
+			hasIncident = hasIncident || notice.Kind == "incident"
 		}
 	}
 
-	if cure, ok := p.Actions.SuggestedCure(); ok && p.Course.Practice() == nil {
+	// The table of replays has the same cure, and on a phone two notices would cover the picture.
+	if cure, ok := p.Actions.SuggestedCure(); ok && p.Course.Practice() == nil && !hasIncident {
 		list = append(list, Notice{
 			Kind: "cure", AriaRole: "status", Text: cure.Text, ButtonLabel: cure.Label, Do: func() { p.Actions.ApplyCure(cure) },
 			CanClose: true, Close: func() { p.Actions.DeclineCure(cure) },
@@ -101,8 +104,11 @@ func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 			Kind: "incident", AriaRole: "status", Text: p.Player.WithSideTitle(s, incident.Text),
 			CanClose: true, Close: func() { p.CloseAlarm(s) },
 		}
+		if p.OffersWholeRun(s) {
+			notice.ButtonLabel, notice.Do = texts.Get("timeline.whole"), p.Timeline.ToggleWholeRun
+		}
 	default:
-		return notice, false
+		return forecastNotice(p, s)
 	}
 	if p.OffersWhatIf(s) {
 		notice.AskWhatIf = func() { p.WhatIf.TryEachChange(s) }
@@ -110,6 +116,18 @@ func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 		notice.Text = texts.Join(notice.Text, texts.Get("whatif.in-playground"))
 	}
 	return notice, true
+}
+
+// forecastNotice tells of an incident that lies ahead, and leads to the overview of the whole run.
+func forecastNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
+	text := p.Forecast(s)
+	if text == "" {
+		return notice, false
+	}
+	return Notice{
+		Kind: "incident", AriaRole: "status", Text: p.Player.WithSideTitle(s, text),
+		ButtonLabel: texts.Get("timeline.whole"), Do: p.Timeline.ToggleWholeRun, CanClose: true, Close: func() { p.CloseAlarm(s) },
+	}, true
 }
 
 // violationNotice reports a broken guarantee, and offers to jump to that moment.

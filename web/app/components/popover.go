@@ -12,7 +12,6 @@ import (
 	"parley/web/app/workspace"
 	"parley/web/render/picture/scene"
 	"parley/web/render/text/inspect"
-	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
 
@@ -264,7 +263,7 @@ func (c *Popover) fillTools(p *page.Page) {
 		{"room", p.Narrow && traits.HasRoomButton},
 	})
 
-	_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
+	_, hasIncident := p.LastIncident(p.Side())
 	addGroup(texts.Get("top.tools.test"), []tool{
 		{"test", traits.CanEdit},
 		{"what-if", hasIncident},

@@ -170,7 +170,7 @@ func headline(p *page.Page) string {
 	case s.HaltReason() != "" && s.Cursor.T >= s.Head.Time:
 		return panels.FirstSentence(s.HaltReason())
 	}
-	return narrate.Headline(&s.Run, s.Cursor)
+	return p.Headline(s)
 }
 
 // compareHint returns the tooltip of the button that begins or ends a comparison.

@@ -44,10 +44,11 @@ func (p *Page) Alarm(s *player.Side) (violation narrate.Violation, ok bool) {
 	return violation, a.age < player.NoticeLifetimeLong
 }
 
-// CloseAlarm removes the notice of a side, and the [Page.Reminder] that would follow it.
+// CloseAlarm removes the notice of a side, and the [Page.Reminder] or [Page.Forecast] that would follow it.
 func (p *Page) CloseAlarm(s *player.Side) {
 	p.alarms[s.Number].age = player.NoticeLifetimeLong
-	if incident, ok := narrate.LastIncident(&s.Run, s.Cursor); ok {
+	p.unforecastScripts[s.Number] = s.Script
+	if incident, ok := p.LastIncident(s); ok {
 		p.dismissed[s.Number] = dismissal{incident, s.Script}
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/render/picture/viewpoint"
-	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
 
@@ -245,7 +244,7 @@ func (p *Page) spokenHeadline() (text string) {
 	}
 	for _, s := range p.Player.Sides {
 		if s.HasRun() {
-			text = texts.Join(text, p.Player.WithSideTitle(s, narrate.Headline(&s.Run, s.Cursor)))
+			text = texts.Join(text, p.Player.WithSideTitle(s, p.Headline(s)))
 		}
 	}
 	return text

@@ -3,7 +3,9 @@ package page
 import (
 	"parley/consensus/lab/whatif/result"
 	"parley/web/app/player"
+	"parley/web/render/picture/timeline"
 	"parley/web/render/text/narrate"
+	"parley/web/texts"
 )
 
 // dismissal is a reminder that the visitor has closed. It takes both another action and another incident to bring it back,
@@ -19,12 +21,45 @@ func (p *Page) OffersWhatIf(s *player.Side) bool {
 	return p.Traits().HasSidePanel && !p.hasNarratingCard() && p.Player.Phase() == player.Running
 }
 
+// LastIncident returns what last went wrong on a side. Downtime counts only in the playground, and only if safety is intact.
+func (p *Page) LastIncident(s *player.Side) (incident narrate.Incident, ok bool) {
+	if incident, ok = narrate.LastIncident(&s.Run, s.Cursor); !ok && p.OffersWhatIf(s) {
+		incident, _, ok = narrate.LastDowntime(&s.Run, s.Cursor)
+	}
+	return incident, ok
+}
+
+// Headline describes the cluster of a side. In the playground, it begins with a downtime that is an incident, while that lasts.
+func (p *Page) Headline(s *player.Side) string {
+	text := narrate.Headline(&s.Run, s.Cursor)
+	if _, isUnsafe := narrate.LastIncident(&s.Run, s.Cursor); isUnsafe || !p.OffersWhatIf(s) {
+		return text
+	}
+
+	_, news, _ := narrate.LastDowntime(&s.Run, s.Cursor)
+	return texts.Join(news, text)
+}
+
+// OffersWholeRun reports whether a notice leads to the overview: the run is long enough for one, and it is not shown yet.
+func (p *Page) OffersWholeRun(s *player.Side) bool {
+	return p.OffersWhatIf(s) && timeline.IsOverviewSpan(&s.Run, p.End()) && !p.Timeline.ShowsWholeRun()
+}
+
+// Forecast returns a sentence about an incident that lies ahead in a long run, such as a script that was just opened, or "".
+// At the usual speed, that incident may be minutes away.
+func (p *Page) Forecast(s *player.Side) string {
+	if !p.OffersWholeRun(s) || p.unforecastScripts[s.Number] == s.Script {
+		return ""
+	}
+	return narrate.DowntimeAhead(&s.Run, s.Cursor.T, s.Run.CursorAt(p.End()))
+}
+
 // Reminder returns the incident that a one-line notice asks about. Unlike an alarm, that notice stays until it is closed.
 func (p *Page) Reminder(s *player.Side) (incident narrate.Incident, ok bool) {
 	if !p.OffersWhatIf(s) {
 		return incident, false
 	}
-	incident, ok = narrate.LastIncident(&s.Run, s.Cursor)
+	incident, ok = p.LastIncident(s)
 	closed := &p.dismissed[s.Number]
 	if !ok && (s.Run.AllResponsesChecked() || s.Cursor.T < closed.incident.T) { // see Alarm
 		*closed = dismissal{}

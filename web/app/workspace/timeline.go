@@ -12,6 +12,7 @@ type Timeline struct {
 	Scale          view.Scale      // shortens quiet periods; Window keeps it up to date
 	window         timeline.Window // on that scale
 	lastWantedSpan consensus.Time  // the timeline's span that suits the speed, without the visitor's zoom
+	isWhole        bool            // the whole run is shown instead of window, until the visitor zooms or moves it
 }
 
 // spanDefault is the initial time range of the timeline. It is about ten message latencies.
@@ -25,7 +26,7 @@ const spanStory = 720 * consensus.Millisecond
 // axis, because they may be about heartbeats and timeouts. So does manual delivery, whose moves are only milliseconds apart.
 func (d *Timeline) shortensQuietTime() bool {
 	p := d.ws.Player
-	return p.SkipsQuietTime && d.ws.Traits().HasSidePanel && !d.ws.Delivery.IsManual() &&
+	return !d.isWhole && p.SkipsQuietTime && d.ws.Traits().HasSidePanel && !d.ws.Delivery.IsManual() &&
 		p.Speed.VirtualDuration(4*consensus.Second) < spanStory
 }
 
@@ -49,11 +50,48 @@ func (d *Timeline) spanForSpeed() consensus.Time {
 }
 
 // ResetWindow moves the timeline's window so that the cursor of a newly opened run is at a quarter of its width.
-func (d *Timeline) ResetWindow() { d.window.Start = d.cursor() - d.window.Span/4 }
+func (d *Timeline) ResetWindow() {
+	d.leaveWholeRun()
+	d.window.Start = d.cursor() - d.window.Span/4
+}
+
+// leaveWholeRun returns to the time range that suits the speed.
+func (d *Timeline) leaveWholeRun() {
+	if d.isWhole {
+		d.isWhole, d.lastWantedSpan = false, 1 // no speed has that span, so the window is set again
+	}
+}
+
+// ShowsWholeRun reports whether the timeline is visible, and covers all of the run that the visitor can jump to.
+func (d *Timeline) ShowsWholeRun() bool { return d.isWhole && d.ws.IsPanelVisible(TabTimeline) }
+
+// ToggleWholeRun opens the timeline with the whole run, and rests at its end. If that is shown, it zooms in again.
+func (d *Timeline) ToggleWholeRun() {
+	w := d.ws
+	if d.ShowsWholeRun() {
+		d.leaveWholeRun()
+		return
+	}
+
+	w.CloseDialogs()
+	w.Pause()
+	w.JumpTo(w.End())
+	d.isWhole = true
+
+	if w.Narrow {
+		w.ShowTab(TabTimeline)
+	} else if w.VisibleFolds().Timeline {
+		w.ToggleTimeline()
+	}
+}
 
 // Window returns the time range that the timeline shows, after adjusting it to the speed and the cursor.
 func (d *Timeline) Window() timeline.Window {
 	cursor := d.cursor()
+	if d.isWhole {
+		return timeline.Window{Span: max(spanDefault, d.ws.End())}
+	}
+
 	if span := d.spanForSpeed(); span != d.lastWantedSpan {
 		if d.lastWantedSpan > 0 || span != spanDefault { // the visitor's zoom stays until the speed needs another range
 			// The cursor is at three quarters of the width. A zoom by the factor 1 only applies the limits of a window.
@@ -77,6 +115,12 @@ func (d *Timeline) Zoom(factor float64) {
 
 // ShowWindow stores the window to which the visitor moved or zoomed the timeline.
 func (d *Timeline) ShowWindow(left, span consensus.Time) {
+	if d.isWhole { // the visitor goes on from the whole run, and not from the range that suits the speed
+		d.isWhole = false
+		d.lastWantedSpan = d.spanForSpeed()
+		d.cursor()
+	}
+
 	d.window = timeline.Window{Start: left, Span: max(span, timeline.SpanMin)}.Map(d.Scale.Compress)
 	t := d.ws.Player.T()
 	d.ws.Player.FollowsCursor = t >= left && t <= left+span

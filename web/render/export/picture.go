@@ -3,17 +3,22 @@ package export
 import (
 	"errors"
 
+	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene"
+	"parley/web/render/picture/timeline"
 	"parley/web/render/text/wording"
 )
 
 // Size is the size of a picture in pixels. An SVG can be shown in any other size too.
 type Size struct{ W, H float64 }
+
+// TimelineWidth is the width of a timeline in a file of its own, unless its author chooses another.
+const TimelineWidth = 800
 
 // Bounds of a picture's width and height, in pixels.
 const (
@@ -44,6 +49,17 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 		timeLabel = Range{s.TimelineStart, s.TimelineStart + s.TimelineSpan}.String()
 	}
 	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
+}
+
+// TimelineForPrint returns the scene and the size of a file that has only the timeline of a time range, with the captions of
+// the markers. The picture is as high as its contents need if size has no height, or too little.
+func TimelineForPrint(s view.Scene, r Range, markers []scenario.Marker, size Size) (view.Scene, Size) {
+	s.TimelineStart, s.TimelineSpan = r.From, max(r.Until-r.From, consensus.Millisecond)
+	s.Cursor, s.Frontier = s.Run.CursorAt(r.Until), r.Until // so the whole range is drawn as past
+	s.IsForPrint, s.TimelineMarkers = true, &markers
+
+	size.H = timeline.PrintedHeight(&s, size.W, size.H)
+	return s, size.clamped()
 }
 
 // MovingPicture returns the cluster over a time range as a standalone SVG file that moves without a

@@ -109,6 +109,9 @@ func (d *Draft) shownLook() snippet.Look {
 	if d.pictureFormat != "" { // a file cannot follow the reader's system, so its preview must not either
 		look.Theme = cmp.Or(look.Theme, "light")
 	}
+	if d.barePart() == "timeline" { // its captions are numbered, so it need not begin with the first
+		look.T = cmp.Or(look.T, "0s")
+	}
 	if !d.isStill() || d.stillEnd == "" {
 		return look
 	}

@@ -68,7 +68,12 @@ func (s *Slide) withRange(still view.Scene) view.Scene {
 // FlowPNG returns a still of the message flow alone, without a title or a caption; see scene.FlowForPrint.
 func FlowPNG(still view.Scene, width, heightMax float64, rasterize Rasterizer) ([]byte, error) {
 	still, w, h := scene.FlowForPrint(still, width, heightMax)
-	return encodePNG(rasterize(scene.Draw("flow", still, w, h), int(pngScale*w), int(pngScale*h), pngScale))
+	return PartPNG("flow", still, w, h, rasterize)
+}
+
+// PartPNG returns one of scene.Pictures alone, at twice a size of w by h pixels.
+func PartPNG(part string, still view.Scene, w, h float64, rasterize Rasterizer) ([]byte, error) {
+	return encodePNG(rasterize(scene.Draw(part, still, w, h), int(pngScale*w), int(pngScale*h), pngScale))
 }
 
 func encodePNG(picture image.Image) ([]byte, error) {

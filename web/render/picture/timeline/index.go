@@ -20,6 +20,12 @@ type EventIndex struct {
 	deliveries     [consensus.NodesMax][]uint32     // by NodeID-1: the numbers of its Deliver events
 	pauses         []pausePeriod
 	exchangeIndex
+
+	// For an overview.
+	nodePeriods [consensus.NodesMax]nodePeriods // by NodeID-1
+	everInSync  consensus.NodeSet
+	responses   moments
+	changeIndex
 }
 
 // nodeChange is the state of a node from a moment on.
@@ -62,6 +68,19 @@ func (x *EventIndex) addEvent(e *trace.Event, i int) {
 		x.pauses = append(x.pauses, pausePeriod{e.Node, e.T, e.Deadline()})
 	case trace.Wake:
 		x.endPauses(e.Node, e.T)
+	case trace.Response:
+		if e.Node.IsClient() && e.Peer != consensus.Service {
+			x.responses = append(x.responses, e.T)
+		}
+	}
+
+	switch e.Kind {
+	case trace.Cut, trace.Heal, trace.Partition, trace.Parameter, trace.Option, trace.Switch, trace.Clock, trace.Byzantine,
+		trace.Pause, trace.Wake, trace.Operate, trace.Refused, trace.Wipe:
+		x.addClusterChange(e, i)
+	}
+	if e.Node.IsNode() {
+		x.addToPeriods(e, i)
 	}
 }
 

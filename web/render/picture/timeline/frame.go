@@ -1,0 +1,156 @@
+package timeline
+
+import (
+	"math"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/display"
+	"parley/web/render/text/narrate"
+)
+
+// An overview spans at least overviewSpanMin, and overviewLatenciesMin times the latency of the setup.
+const (
+	overviewSpanMin      = 3 * consensus.Second
+	overviewLatenciesMin = 100
+)
+
+// IsOverviewSpan reports whether a timeline of that span shows an overview of a run in place of its messages.
+func IsOverviewSpan(run *view.Run, span consensus.Duration) bool {
+	return span >= max(overviewSpanMin, overviewLatenciesMin*consensus.Duration(run.Setup.Parameters[scenario.Latency]))
+}
+
+func isOverview(s *view.Scene) bool {
+	window := Window{s.TimelineStart, s.TimelineSpan}
+	if s.TimelineScale != nil {
+		window = window.Map(s.TimelineScale.Compress)
+	}
+	return IsOverviewSpan(s.Run, window.Span)
+}
+
+// frame is what surrounds the lanes of an overview or a file. It ends at the cursor.
+type frame struct {
+	w         float64
+	downtime  view.Downtime
+	headline  []string // these lines stand above a file
+	sentences []string
+	notes     []note
+	notesTop  float64
+	rowCount  int
+	legend    []legendLine
+}
+
+// Sizes in pixels.
+const (
+	headlineFontSize, headlineHeight = 15, 20.
+	framedLaneHeightMin              = 16.
+	printedLaneHeight                = 30.
+	printedMargin                    = 18. // on the right, for the last time
+)
+
+// layOut sets the axes and the frame for a surface of w by h pixels. It returns the height of all but the lanes.
+func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
+	d.frame = frame{w: w}
+	if s.IsForPrint {
+		w -= printedMargin
+	}
+
+	st := s.Run.State(s.Cursor.Events)
+	a, f := &d.axes, &d.frame
+	if *a = d.newAxes(w, s, st); isOverview(s) {
+		a.adaptToOverview(s, st)
+	} else if !s.IsForPrint {
+		a.divide(h)
+		return h
+	} else {
+		a.timeAxisHeight += lineHeight // the names of exchanges need a row besides that of the times
+	}
+
+	at := s.Cursor
+	if end := a.Start + a.Span; end < at.T {
+		at = s.Run.CursorAt(end)
+	}
+	f.downtime = s.Run.Downtime(a.Start, at)
+	if s.IsForPrint {
+		a.headerHeight = f.write(s.Run, at, a.isOverview)
+	}
+
+	// The lanes come first. The notes then take what they need, and the legend gets the rest.
+	spare := max(0, h-a.headerHeight-a.timeAxisHeight-8-framedLaneHeightMin*float64(a.laneCount()))
+	f.notes, f.notesTop = d.EventIndex.notesOf(s, a.Start, at), a.headerHeight
+	f.rowCount = a.arrangeNotes(f.notes, max(1, int(spare/noteRowHeight)))
+	a.headerHeight += float64(f.rowCount) * noteRowHeight
+	spare -= float64(f.rowCount) * noteRowHeight
+
+	f.legend = d.legendOf(s)
+	if s.IsForPrint {
+		f.legend = append(f.legend, outageLegend(s.Run, f.downtime.Outages, f.w)...)
+		f.legend = append(f.legend, d.keyLegend(s.Run, at)...)
+	}
+	f.legend = f.legend[max(0, len(f.legend)-max(0, int(spare/lineHeight-.5))):]
+
+	legendHeight := 0.
+	if len(f.legend) > 0 {
+		legendHeight = (float64(len(f.legend)) + .5) * lineHeight
+	}
+	a.divide(h - legendHeight)
+	return a.headerHeight + 8 + a.timeAxisHeight + legendHeight
+}
+
+// write sets the lines above a file, and returns their height. A short range has them only if something went wrong.
+func (f *frame) write(run *view.Run, at view.Cursor, isOverview bool) (height float64) {
+	sentences := narrate.DescribeDowntime(run, at, &f.downtime)
+	switch {
+	case len(sentences) > 0:
+	case !isOverview:
+		return timelineHeaderHeight
+	case len(run.Index.Requests) == 0:
+		sentences = []string{run.Lang.Get("overview.no-requests")}
+	default:
+		sentences = []string{run.Lang.Get("overview.no-outage")}
+	}
+
+	f.headline = wrap(sentences[0], f.w/display.BoldWidthFactor, headlineFontSize)
+	for _, sentence := range slices.Concat(sentences[1:], []string{narrate.DescribeSetup(run)}) {
+		f.sentences = append(f.sentences, wrap(sentence, f.w, textFontSize)...)
+	}
+	return 16 + headlineHeight*float64(len(f.headline)) + lineHeight*float64(len(f.sentences))
+}
+
+// PrintedHeight returns the height of a file with a timeline of width w. That is the wanted height, unless its texts need
+// more. If none is wanted, the contents decide.
+func PrintedHeight(s *view.Scene, w, wanted float64) float64 {
+	const ample, detailedHeight = 1e6, 400
+
+	d := Timeline{EventIndex: new(EventIndex)}
+	d.EventIndex.CatchUp(s.Run)
+	frameHeight := d.layOut(w, ample, s)
+	laneCount := float64(d.axes.laneCount())
+
+	switch {
+	case wanted > 0:
+		return math.Ceil(max(wanted, frameHeight+framedLaneHeightMin*laneCount+1))
+	case d.axes.isOverview:
+		return math.Ceil(frameHeight + printedLaneHeight*laneCount)
+	}
+	return math.Ceil(max(detailedHeight, frameHeight+printedLaneHeight*laneCount))
+}
+
+// drawFrame draws the texts above the lanes, the notes and the legend.
+func (d *drawing) drawFrame() {
+	y, width := 2., d.frame.w-picture.RowNameX
+	for _, line := range d.frame.headline {
+		y += headlineHeight
+		d.Label(display.Style{Fill: d.Text, FontSize: headlineFontSize, Bold: true}.Within(line, width), picture.RowNameX, y, line)
+	}
+	for _, line := range d.frame.sentences {
+		y += lineHeight
+		d.Label(display.Style{Fill: d.Dim, FontSize: textFontSize}.Within(line, width), picture.RowNameX, y+2, line)
+	}
+
+	d.drawNotes()
+	d.drawLegend()
+}

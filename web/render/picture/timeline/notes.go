@@ -1,0 +1,254 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/web/render/model/playback"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/display"
+	"parley/web/render/text/narrate"
+)
+
+// An overview and a file have notes above their lanes: faults, actions and captions. A note whose text has no room there
+// gets a number, and a line in the legend below the lanes.
+
+type noteKind int
+
+const (
+	noteFault noteKind = iota
+	noteAction
+	noteCaption
+)
+
+type note struct {
+	period
+	kind   noteKind
+	text   string
+	number int // from 1; 0 if the text itself is shown
+	row    int
+	labelX float64 // where its text or its number begins
+}
+
+// Sizes in pixels.
+const (
+	noteFontSize, noteRowHeight = 11, 19.
+	textFontSize, lineHeight    = 12, 16. // of the legend, and of the sentences above a file
+	numberWidth                 = 17.
+	legendX                     = picture.RowNameX + numberWidth + 4
+)
+
+// labeledRowsMax is the number of rows up to which notes keep a text that is longer than their duration.
+const labeledRowsMax = 4
+
+// notesOf returns the notes of a scene from a moment up to a cursor, in the order of time.
+func (x *EventIndex) notesOf(s *view.Scene, from consensus.Time, at view.Cursor) []note {
+	notes := x.changeNotes(from, at)
+	if s.TimelineMarkers != nil {
+		for _, c := range playback.Subtitles(s.Run.Lang, *s.TimelineMarkers, from, at.T) {
+			notes = append(notes, note{period: period{from: c.At, to: c.At}, kind: noteCaption, text: c.Text})
+		}
+	}
+
+	slices.SortStableFunc(notes, func(a, b note) int { return cmp.Compare(a.from, b.from) })
+	return notes
+}
+
+// arrangeNotes puts notes into rows, and returns the number of rows. If that exceeds rowsMax, it tries numbers instead.
+func (a *axes) arrangeNotes(notes []note, rowsMax int) (rowCount int) {
+	if rowCount = a.packNotes(notes, false); rowCount > min(rowsMax, labeledRowsMax) {
+		rowCount = a.packNotes(notes, true)
+	}
+	return min(rowCount, rowsMax)
+}
+
+// packNotes puts each note into the first row that has room. With isTight, a text must fit within the duration of its note.
+func (a *axes) packNotes(notes []note, isTight bool) (rowCount int) {
+	const gap = 4
+	var rowEnds []float64
+	numberCount := 0
+
+	for i := range notes {
+		n := &notes[i]
+		left, right := a.x(max(n.from, a.Start)), a.x(n.to)
+		width := display.Style{FontSize: noteFontSize}.WidestWidth(n.text) + 2*gap
+
+		n.number = 0
+		if n.kind == noteCaption || isTight && width > right-left || width > max(left-a.gutter, right-left, a.w-right) {
+			numberCount++
+			n.number, width = numberCount, numberWidth
+		}
+
+		switch {
+		case n.kind == noteCaption:
+			n.labelX = min(left-width/2, a.w-width)
+		case width <= right-left:
+			n.labelX = left
+		case right+width <= a.w:
+			n.labelX = right
+		default:
+			n.labelX = left - width
+		}
+
+		if n.row = slices.IndexFunc(rowEnds, func(end float64) bool { return end <= min(left, n.labelX) }); n.row < 0 {
+			n.row, rowEnds = len(rowEnds), append(rowEnds, 0)
+		}
+		rowEnds[n.row] = max(right, n.labelX+width)
+	}
+	return len(rowEnds)
+}
+
+// legendLine is a line of text below the lanes.
+type legendLine struct {
+	note     *note // whose number stands before it, or nil
+	text     string
+	isRemark bool
+}
+
+// legendOf returns the texts of the notes that have numbers. On the page, each gets only one line.
+func (d *Timeline) legendOf(s *view.Scene) (lines []legendLine) {
+	run, w := s.Run, d.frame.w
+	for i := range d.frame.notes {
+		n := &d.frame.notes[i]
+		if n.number == 0 {
+			continue
+		}
+
+		when := narrate.Moment(n.from)
+		if n.to > n.from {
+			when += " – " + narrate.Moment(n.to)
+		}
+		text := n.text
+		if d.axes.isOverview { // a shorter range would need more decimals
+			text = run.Lang.Get("list.value", "name", when, "value", text)
+		}
+
+		wrapped := wrap(text, w-legendX, textFontSize)
+		if !s.IsForPrint && len(wrapped) > 1 {
+			wrapped = []string{wrapped[0] + "…"}
+		}
+
+		lines = append(lines, legendLine{note: n, text: wrapped[0]})
+		for _, text := range wrapped[1:] {
+			lines = append(lines, legendLine{text: text})
+		}
+	}
+	return lines
+}
+
+// outageLegend lists the outages of a file, if its headline has only summed them up.
+func outageLegend(run *view.Run, outages []view.Outage, w float64) (lines []legendLine) {
+	if len(outages) <= narrate.ListedOutagesMax {
+		return nil
+	}
+
+	items := make([]string, len(outages))
+	for i, o := range outages {
+		items[i] = run.Lang.Get("overview.outages.item", "length", narrate.Seconds(o.Duration()), "time", narrate.Moment(o.From))
+	}
+	return remark(run.Lang.Get("overview.outages", "list", run.Lang.Clauses(items[0], items[1:]...)), w)
+}
+
+var keyTexts = [statusCount]string{
+	isCandidate: "overview.key.candidate", isLeader: "overview.key.leader", isPaused: "overview.key.paused", isDown: "overview.key.down",
+}
+
+// keyLegend explains the kinds of bars in an overview that are too narrow to explain themselves.
+func (d *Timeline) keyLegend(run *view.Run, at view.Cursor) []legendLine {
+	const wideMin = 45 // in pixels
+	isNarrow := func(p period) bool {
+		width := d.axes.x(min(p.to, at.T)) - d.axes.x(max(p.from, d.axes.Start))
+		return d.axes.isOverview && p.event < at.Events && width >= 0 && width < wideMin
+	}
+
+	text := ""
+	for s, key := range keyTexts {
+		hasNarrow := func(n nodePeriods) bool { return slices.ContainsFunc(n.statuses[s], isNarrow) }
+		if key != "" && slices.ContainsFunc(d.EventIndex.nodePeriods[:d.axes.nodeLaneCount], hasNarrow) {
+			text = run.Lang.Join(text, run.Lang.Get(key, "leader", run.LeaderWord()))
+		}
+	}
+	return remark(text, d.frame.w)
+}
+
+// remark returns the lines of a text in the legend that belongs to no note.
+func remark(text string, w float64) (lines []legendLine) {
+	for _, line := range wrap(text, w, textFontSize) {
+		if line != "" {
+			lines = append(lines, legendLine{text: line, isRemark: true})
+		}
+	}
+	return lines
+}
+
+// wrap breaks a text into lines that leave a margin within a width.
+func wrap(text string, width, fontSize float64) []string {
+	return display.Wrap(text, width-2*picture.RowNameX, fontSize, display.Sans)
+}
+
+// hueOf returns the hue of a note; see display.Theme.ColorsOfHue.
+func hueOf(n *note) int {
+	if n.kind == noteFault {
+		return faultHue
+	}
+	return grayHue
+}
+
+// drawNotes draws the notes in their rows. Those beyond the last row are only a line along the top of the lanes.
+func (d *drawing) drawNotes() {
+	for i := range d.frame.notes {
+		n := &d.frame.notes[i]
+		color, _ := d.ColorsOfHue(hueOf(n))
+		left := d.x(max(n.from, d.Start))
+		width := max(2, d.x(n.to)-left)
+		if n.row >= d.frame.rowCount {
+			d.Rect(display.Style{Fill: color}, left, d.headerHeight, width, 2, 0)
+			continue
+		}
+
+		y := d.frame.notesTop + (float64(n.row)+.5)*noteRowHeight
+		if n.from == n.to {
+			d.Line(display.Style{Stroke: color.WithAlpha(.5), Width: 1}, left, d.headerHeight, left, d.h-d.timeAxisHeight)
+		}
+		if n.kind != noteCaption {
+			d.Rect(display.Style{Fill: color.WithAlpha(.14), Stroke: color, Width: 1}, left, y-8, width, 16, min(3, width/2))
+			d.eventMarks = append(d.eventMarks, eventMark{n.event, display.Pt(n.labelX+numberWidth/2, y)})
+		}
+
+		if n.number > 0 {
+			d.drawNumber(n, display.Pt(n.labelX+numberWidth/2, y))
+		} else {
+			d.Label(display.Style{Fill: d.TextOfHue(hueOf(n)), FontSize: noteFontSize}, n.labelX+5, y+4, n.text)
+		}
+	}
+}
+
+func (d *drawing) drawNumber(n *note, p display.Point) {
+	fill, ink := d.ColorsOfHue(hueOf(n))
+	if n.kind == noteCaption {
+		fill, ink = d.Text, d.Paper
+	}
+
+	text := strconv.Itoa(n.number)
+	d.Circle(display.Style{Fill: fill}, p, 7.5)
+	d.Label(display.Style{Fill: ink, FontSize: 10, Align: display.Middle}.Within(text, 14), p.X, p.Y+3.5, text)
+}
+
+func (d *drawing) drawLegend() {
+	y := d.h
+	for _, line := range d.frame.legend {
+		y += lineHeight
+		if line.note != nil {
+			d.drawNumber(line.note, display.Pt(picture.RowNameX+numberWidth/2, y-4))
+		}
+
+		style, x := display.Style{Fill: d.Text, FontSize: textFontSize}, legendX
+		if line.isRemark {
+			style.Fill, x = d.Dim, picture.RowNameX
+		}
+		d.Label(style.Within(line.text, d.frame.w-x), x, y, line.text)
+	}
+}
