@@ -35,7 +35,7 @@ var reportedOutages = map[string]struct {
 		[]string{"No service for 12 s, from 2.0 s to the end", "option heartbeat 200ms | Prevents it | Wait before each election: 600ms", "PreVote: on | Keeps this leader"},
 		"A write waits",
 	},
-	"dead-servers-stay-members":       {[]string{"No service for 8 s, from 6.0 s", "only 2 of 4 voters running (up: N1, N4; down: N2, N3)"}, "Prevents it"},
+	"dead-servers-stay-members":       {[]string{"No service for 8 s, from 6.0 s", "only 2 of 4 voters running (N1, N4, but not N2, N3)"}, "Prevents it"},
 	"proposers-contend":               {[]string{"No service for 8 s, from 2.0 s to the end", "option back-off-min 50ms | Prevents it"}, "Nothing in this run"},
 	"a-rolling-restart-does-not-wait": {[]string{"No service for 3.4 s in all: 1.8 s from 6.1 s, then 1.5 s from 10.2 s"}, "Nothing goes wrong"},
 	"the-last-in-sync-broker-dies": {
@@ -102,7 +102,7 @@ func TestDowntimeThatIsNoOutage(t *testing.T) {
 	checkAdvice(t, starved, []string{"C3 got no response for", "while other clients were served"}, "Nothing goes wrong")
 
 	const readOnly = "engine redis\nclients 3\noption min-replicas-to-write 2\npace 20/s\nfor 12s\nat 2s crash n5"
-	checkAdvice(t, readOnly, []string{"Only reads were served for"}, "got no response")
+	checkAdvice(t, readOnly, []string{"No write was served for", "only some reads"}, "got no response")
 
 	const lagging = "nodes 3\nclients 8\npace 100/s\noption snapshot-every 10\noption snapshot-piece 16\noff raft.retain-entries\nfor 8s\n" +
 		"at 10ms timeout n1\nat 1s crash n3\nat 2s restart n3"
@@ -157,5 +157,28 @@ func TestSampledOrdinaryRunsGetNoRemedy(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestWhatCountsAsDowntime(t *testing.T) {
+	const load = "clients 4\npace 20/s\nfor 12s\n"
+	for name, c := range map[string]struct{ script, want, absent string }{
+		"a last resort is no timeout of a failover":  {"engine hdfs\n" + load + "at 3s crash n4\nat 3s crash n5\nat 10s restart n4", "session-timeout", "Nothing goes wrong"},
+		"a distant majority is a slow network":       {"preset etcd\nnodes 3\npace 2/s\nfor 20s\nat 5s latency n2 300ms\nat 5s latency n3 300ms", "Nothing goes wrong", "No service"},
+		"one distant node is not":                    {"nodes 3\n" + load + "at 10ms timeout n1\nat 1s latency n3 300ms\nat 3s pause n2 1s", "No service", "Nothing goes wrong"},
+		"a client backs off at the start":            {"nodes 3\npatience 5s\n" + load, "Nothing goes wrong", "No service"},
+		"a leader with a stalled disk does not work": {"nodes 3\n" + load + "at 10ms timeout n1\nat 3s disk n1 30s", "No service for 0.6 s, from 3.0 s | ", "Nothing goes wrong"},
+		"a quorum for no time is none": {
+			"engine zab\n" + load + "at 2s crash n1\nat 3s crash n2\nat 4s crash n3\nat 5s restart n1\nat 5s crash n4\nat 9s restart n2", "No quorum from 4.0 s", "from 5.0 s",
+		},
+	} {
+		t.Run(name, func(t *testing.T) { checkAdvice(t, c.script, []string{c.want}, c.absent) })
+	}
+}
+
+func TestNoSettingRevivesDeadMembers(t *testing.T) {
+	rows := complete(must(Advise(parse(reported(t, "dead-servers-stay-members")))))
+	if got := result.Conclusion(rows); !strings.HasPrefix(got, "No setting that was tried") {
+		t.Errorf("got %q", got)
 	}
 }
