@@ -57,7 +57,7 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 	}
 }
 
-// Without -t, the timeline shows the time just before -until. The moment and the theme reach a picture of any size.
+// The moment and the theme reach a picture of any size.
 func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
 	script, err := scenario.ParseCanonical("nodes 3\nat 100ms crash n1\n")
 	if err != nil {
@@ -66,7 +66,7 @@ func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
 	seen := map[string]Options{}
 	for _, o := range []Options{
 		{Format: "svg", View: "timeline", Until: "900ms"}, {Format: "svg", View: "timeline", Until: "800ms"},
-		{Format: "svg", View: "timeline", From: "0s", Until: "900ms"}, {Format: "svg", View: "timeline", From: "100ms", Until: "900ms"},
+		{Format: "svg", View: "timeline"}, {Format: "svg", View: "timeline", From: "100ms", Until: "900ms"},
 		{Format: "svg", Width: 300, From: "50ms"}, {Format: "svg", Width: 300, From: "150ms"}, {Format: "svg", Width: 300, From: "150ms", View: "logs"},
 		{Format: "png", Width: 300, Height: 300, Theme: "light"}, {Format: "png", Width: 300, Height: 300, Theme: "dark"},
 	} {

@@ -18,16 +18,16 @@ import (
 	"parley/web/render/picture/timeline"
 )
 
-// BenchmarkLongRun compares a frame after 300 s of a run with one after 3 s. A frame renders the components with one panel
-// open, and paints the pictures that go with it. The ratio should stay below 1.5.
+// BenchmarkLongRun compares a frame after ten minutes of a run with one after 3 s. A frame renders the components with one panel
+// open, and paints the pictures that go with it. The ratio should stay below 1.2.
 func BenchmarkLongRun(b *testing.B) {
 	for _, engine := range []string{"raft", "multipaxos"} {
 		for _, pace := range []int{0, 10} {
 			b.Run(fmt.Sprintf("%s/pace=%d", engine, pace), func(b *testing.B) {
 				script := fmt.Sprintf("engine %s\nnodes 5\nclients 2\npace %d/s\n", engine, pace)
 				short := pagetest.PausedAt(b, script, 3*consensus.Second)
-				long := pagetest.PausedAt(b, script, 300*consensus.Second)
-				pagetest.Expect(b, "the length of the run", long.Player.T(), 300*consensus.Second)
+				long := pagetest.PausedAt(b, script, 600*consensus.Second)
+				pagetest.Expect(b, "the length of the run", long.Player.T(), 600*consensus.Second)
 
 				for _, tab := range []workspace.Tab{
 					workspace.TabLogs, workspace.TabEvents, workspace.TabTimeline, workspace.TabStore, workspace.TabInspect,

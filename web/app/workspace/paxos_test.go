@@ -48,6 +48,7 @@ func TestLeadersThatTakeTurnsAreCuredByALease(t *testing.T) {
 	if n := p.Metrics(0).Elections; n < 5 {
 		t.Fatalf("only %d leaders without a lease", n)
 	}
+	p.CloseAlarm(p.Side()) // the notice of the incident comes first
 	pagetest.Expect(t, "the cure", p.Cure().ButtonLabel, "Switch on “Leader lease”")
 	p.Acted(p.Cure().Do)
 	p.Pass(4 * second)

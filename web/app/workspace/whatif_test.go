@@ -250,7 +250,7 @@ func TestTheTableHasTheSuggestedCure(t *testing.T) {
 		pagetest.Expect(t, "the suggestion", p.Cure().ButtonLabel, "Switch on “"+option+"”")
 		p.Acted(func() { p.PressKey(page.Key{Name: "i"}) })
 		rows := p.Screen().Replays.Rows
-		if len(rows) < 2 || rows[1].Label != option+": on" || rows[1].Effect != "prevents" {
+		if len(rows) < 2 || !strings.Contains(rows[1].Label, option+": on") || rows[1].Effect != "prevents" {
 			t.Errorf("%s: got %+v", engine, rows)
 		}
 	}

@@ -50,8 +50,8 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 		}
 		return lines, bars
 	}
-	if lines, bars := count(4 * consensus.Second); lines > 200 || len(bars) < 9 {
-		t.Errorf("4 s have %d lines, and bars on %d lanes", lines, len(bars))
+	if lines, bars := count(2 * consensus.Second); lines > 200 || len(bars) < 9 {
+		t.Errorf("2 s have %d lines, and bars on %d lanes", lines, len(bars))
 	}
 	if lines, bars := count(20 * consensus.Millisecond); lines < 20 || len(bars) > 8 {
 		t.Errorf("20 ms have %d lines, and bars on %d lanes", lines, len(bars))

@@ -45,7 +45,7 @@ func (d *drawing) drawBundles() {
 			d.Rect(display.Style{Fill: fill.WithAlpha(.38)}, d.x(t), y-height/2, max(0, d.x(t+step)-d.x(t)-1), height, 0)
 		}
 	}
-	d.Label(display.Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Align: display.End}, d.w-6, 10, d.Run.Lang.Get("scene.received"))
+	d.Label(display.Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Align: display.End}, d.w-6, max(10, d.frame.notesTop-3), d.Run.Lang.Get("scene.received"))
 }
 
 // countBarMessages returns the number of messages of each bar, one lane after another. fullScale is the number for

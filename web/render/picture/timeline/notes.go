@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/web/render/model/playback"
@@ -156,18 +157,19 @@ var keyTexts = [statusCount]string{
 	isCandidate: "overview.key.candidate", isLeader: "overview.key.leader", isPaused: "overview.key.paused", isDown: "overview.key.down",
 }
 
-// keyLegend explains the kinds of bars in an overview that are too narrow to explain themselves.
+// keyLegend explains the kinds of bars that an overview has, but that are all too narrow to explain themselves.
 func (d *Timeline) keyLegend(run *view.Run, at view.Cursor) []legendLine {
-	const wideMin = 45 // in pixels
-	isNarrow := func(p period) bool {
-		width := d.axes.x(min(p.to, at.T)) - d.axes.x(max(p.from, d.axes.Start))
-		return d.axes.isOverview && p.event < at.Events && width >= 0 && width < wideMin
-	}
+	const visibleMin, wideMin = 3, 90 // in pixels
+	a, text := &d.axes, ""
 
-	text := ""
 	for s, key := range keyTexts {
-		hasNarrow := func(n nodePeriods) bool { return slices.ContainsFunc(n.statuses[s], isNarrow) }
-		if key != "" && slices.ContainsFunc(d.EventIndex.nodePeriods[:d.axes.nodeLaneCount], hasNarrow) {
+		widest := 0.
+		for i := range a.nodeLaneCount {
+			for _, p := range d.EventIndex.nodePeriods[i].statuses[s] {
+				widest = max(widest, a.x(min(p.to, at.T))-a.x(max(p.from, a.Start)))
+			}
+		}
+		if key != "" && a.isOverview && widest >= visibleMin && widest < wideMin {
 			text = run.Lang.Join(text, run.Lang.Get(key, "leader", run.LeaderWord()))
 		}
 	}
@@ -184,9 +186,18 @@ func remark(text string, w float64) (lines []legendLine) {
 	return lines
 }
 
-// wrap breaks a text into lines that leave a margin within a width.
+// wrap breaks a text into lines that leave a margin within a width. A number stays with its unit.
 func wrap(text string, width, fontSize float64) []string {
-	return display.Wrap(text, width-2*picture.RowNameX, fontSize, display.Sans)
+	const noBreakSpace = "\u00a0"
+	for digit := '0'; digit <= '9'; digit++ {
+		text = strings.ReplaceAll(text, string(digit)+" s", string(digit)+noBreakSpace+"s")
+	}
+
+	lines := display.Wrap(text, width-2*picture.RowNameX, fontSize, display.Sans)
+	for i := range lines {
+		lines[i] = strings.ReplaceAll(lines[i], noBreakSpace, " ")
+	}
+	return lines
 }
 
 // hueOf returns the hue of a note; see display.Theme.ColorsOfHue.

@@ -101,12 +101,12 @@ func (x *EventIndex) addRole(n *nodePeriods, e *trace.Event, i int) {
 	now := changes[len(changes)-1]
 	role := x.run.Role(now.role)
 
-	switch leadership := x.run.Protocol.Leadership; {
+	isAsking := role.CollectsVotes && !role.IsLeader
+	switch takesTurns := x.run.LeadersTakeTurns(); {
 	case x.run.Cluster().KeepsLeader():
-		n.set(isCandidate, now.isUp && role.CollectsVotes && !role.IsLeader, e, i, int(now.role))
+		n.set(isCandidate, now.isUp && isAsking, e, i, int(now.role))
 		n.set(isLeader, now.isUp && role.IsLeader, e, i, int(now.term))
-	case leadership == spec.LeaderRotating && e.Kind == trace.Term,
-		leadership == spec.LeaderNone && e.Kind == trace.Role && role.CollectsVotes && !role.IsLeader:
+	case takesTurns && e.Kind == trace.Term, !takesTurns && e.Kind == trace.Role && isAsking:
 		n.attempts = append(n.attempts, e.T)
 	}
 
@@ -118,8 +118,7 @@ func (x *EventIndex) addRole(n *nodePeriods, e *trace.Event, i int) {
 
 // addReplicas takes a set of replicas. Only a controller's set of in-sync replicas counts, because others may be stale.
 func (x *EventIndex) addReplicas(e *trace.Event, i int) {
-	p := x.run.Protocol
-	if e.ReplicaSet() != consensus.InSyncReplicas || !p.HasDuty(e.Node, spec.Elects) || p.ElectsAppointer() {
+	if e.ReplicaSet() != consensus.InSyncReplicas || !x.run.Protocol.HasDuty(e.Node, spec.Elects) {
 		return
 	}
 

@@ -6,6 +6,7 @@
 //	feed.go          the lines around the cursor; refusal.go: the latest refusal
 //	announcement.go  what a screen reader says after a step
 //	violation.go     violated guarantees; trap.go: plugin crashes; incident.go: the latest thing that went wrong
+//	downtime.go      outages, and the settings that may explain them
 //	byzantine.go     lies, and whether the cluster tolerates them
 //	service.go       paused clients and the external service
 //

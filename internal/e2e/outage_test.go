@@ -1,0 +1,47 @@
+package e2e
+
+import (
+	"bytes"
+	"encoding/base64"
+	"image/png"
+	"testing"
+
+	"parley/internal/tier"
+)
+
+// TestExtendedADroppedOutageLeadsToItsPictureAndItsCure takes two clicks to the table, and then saves the overview.
+func TestExtendedADroppedOutageLeadsToItsPictureAndItsCure(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	const still = `document.querySelector("#draft-still")`
+
+	for _, size := range [][2]int{{1366, 650}, {390, 664}} {
+		p := Open(t, "/")
+		p.Size(size[0], size[1])
+		p.Wait(ready)
+		p.drop("../../consensus/lab/whatif/testdata/a-follower-can-send-but-not-receive.txt")
+
+		p.Click(`.notice [data-do="incident"]`)
+		p.WaitFor(`#whole-run[aria-pressed="true"]`)
+		p.Wait(`(box => box.height > 120 && box.bottom <= innerHeight)(document.querySelector("#timeline").getBoundingClientRect())`)
+		p.Click(whatIfButton)
+		p.Wait(`document.querySelector('[data-replay="prevents"]')?.textContent.includes("PreVote")`)
+		p.Press("\x1b")
+
+		p.share()
+		p.Click("#save-picture:enabled")
+		p.Wait(still + `?.naturalWidth > 0`)
+		p.Wait(`new TextDecoder().decode(Uint8Array.fromBase64(` + still + `.src.split(",")[1])).includes("No service for 11.5 s in all")`)
+
+		p.choosePictureFormat("png")
+		Eval[bool](p, `(parley.outside.save = (name, type, file) => { window.saved = file.toBase64(); }, true)`)
+		p.Click(savePicture)
+		p.Wait(`window.saved !== undefined`)
+
+		file, _ := base64.StdEncoding.DecodeString(Eval[string](p, `saved`))
+		if picture, err := png.DecodeConfig(bytes.NewReader(file)); err != nil || picture.Width != 1600 || picture.Height > 800 {
+			t.Errorf("at %v, the file is %+v: %v", size, picture, err)
+		}
+		p.Leave()
+	}
+}
