@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"image/png"
+	"path/filepath"
 	"testing"
 
 	"parley/internal/tier"
@@ -19,7 +20,7 @@ func TestExtendedADroppedOutageLeadsToItsPictureAndItsCure(t *testing.T) {
 		p := Open(t, "/")
 		p.Size(size[0], size[1])
 		p.Wait(ready)
-		p.drop("../../consensus/lab/whatif/testdata/a-follower-can-send-but-not-receive.txt")
+		p.drop(filepath.Join(Top(), "consensus/lab/whatif/testdata/a-follower-can-send-but-not-receive.txt"))
 
 		p.Click(`.notice [data-do="incident"]`)
 		p.WaitFor(`#whole-run[aria-pressed="true"]`)

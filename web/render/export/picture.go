@@ -56,9 +56,9 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 func TimelineForPrint(s view.Scene, r Range, markers []scenario.Marker, size Size) (view.Scene, Size) {
 	s.TimelineStart, s.TimelineSpan = r.From, max(r.Until-r.From, consensus.Millisecond)
 	s.Cursor, s.Frontier = s.Run.CursorAt(r.Until), r.Until // so the whole range is drawn as past
-	s.IsForPrint, s.TimelineMarkers = true, &markers
+	s.TimelineMarkers = &markers
 
-	size.H = timeline.PrintedHeight(&s, size.W, size.H)
+	size.H = timeline.PrepareForPrint(&s, size.W, size.H)
 	return s, size.clamped()
 }
 

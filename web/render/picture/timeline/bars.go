@@ -1,8 +1,6 @@
 package timeline
 
 import (
-	"slices"
-
 	"parley/consensus"
 	"parley/web/render/picture/display"
 )
@@ -68,15 +66,23 @@ const labeledWidthMin = 8
 
 // widestUncovered returns the widest part of a bar that none of some others covers.
 func widestUncovered(b *bar, others []bar) (left, right float64) {
-	covers := slices.DeleteFunc(slices.Clone(others), func(o bar) bool { return o.right <= b.left || o.left >= b.right })
-	slices.SortFunc(covers, func(p, q bar) int { return int(p.left - q.left) })
-
-	from := b.left
-	for _, o := range append(covers, bar{left: b.right}) {
-		if o.left-from > right-left {
-			left, right = from, o.left
+	for from := b.left; from < b.right; {
+		until, next := b.right, from
+		for i := range others {
+			if o := &others[i]; o.left > from {
+				until = min(until, o.left)
+			} else {
+				next = max(next, o.right)
+			}
 		}
-		from = max(from, o.right)
+
+		if next == from { // nothing covers it here
+			if until-from > right-left {
+				left, right = from, until
+			}
+			next = until
+		}
+		from = next
 	}
 	return left, right
 }

@@ -1,15 +1,11 @@
 package timeline
 
 import (
-	"math"
-	"slices"
-
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
-	"parley/web/render/text/narrate"
 )
 
 // An overview spans at least overviewSpanMin, and overviewLatenciesMin times the latency of the setup.
@@ -75,7 +71,7 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 	}
 	f.downtime = s.Run.Downtime(a.Start, at)
 	if s.IsForPrint {
-		a.headerHeight = f.write(s.Run, at, a.isOverview)
+		a.headerHeight = f.write(s.TimelineHeading)
 	}
 
 	// The lanes come first. The notes then take what they need, and the legend gets the rest.
@@ -100,43 +96,18 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 	return a.headerHeight + 8 + a.timeAxisHeight + legendHeight
 }
 
-// write sets the lines above a file, and returns their height. A short range has them only if something went wrong.
-func (f *frame) write(run *view.Run, at view.Cursor, isOverview bool) (height float64) {
-	sentences := narrate.DescribeDowntime(run, at, &f.downtime)
-	switch {
-	case len(sentences) > 0:
-	case !isOverview:
+// write sets the lines above a file, and returns their height.
+func (f *frame) write(heading *[]string) (height float64) {
+	if heading == nil {
 		return timelineHeaderHeight
-	case len(run.Index.Requests) == 0:
-		sentences = []string{run.Lang.Get("overview.no-requests")}
-	default:
-		sentences = []string{run.Lang.Get("overview.no-outage")}
 	}
 
+	sentences := *heading
 	f.headline = wrap(sentences[0], f.w/display.BoldWidthFactor, headlineFontSize)
-	for _, sentence := range slices.Concat(sentences[1:], []string{narrate.DescribeSetup(run)}) {
+	for _, sentence := range sentences[1:] {
 		f.sentences = append(f.sentences, wrap(sentence, f.w, textFontSize)...)
 	}
 	return 16 + headlineHeight*float64(len(f.headline)) + lineHeight*float64(len(f.sentences))
-}
-
-// PrintedHeight returns the height of a file with a timeline of width w. That is the wanted height, unless its texts need
-// more. If none is wanted, the contents decide.
-func PrintedHeight(s *view.Scene, w, wanted float64) float64 {
-	const ample, detailedHeight = 1e6, 400
-
-	d := Timeline{EventIndex: new(EventIndex)}
-	d.EventIndex.CatchUp(s.Run)
-	frameHeight := d.layOut(w, ample, s)
-	laneCount := float64(d.axes.laneCount())
-
-	switch {
-	case wanted > 0:
-		return math.Ceil(max(wanted, frameHeight+framedLaneHeightMin*laneCount+1))
-	case d.axes.isOverview:
-		return math.Ceil(frameHeight + printedLaneHeight*laneCount)
-	}
-	return math.Ceil(max(detailedHeight, frameHeight+printedLaneHeight*laneCount))
 }
 
 // drawFrame draws the texts above the lanes, the notes and the legend.

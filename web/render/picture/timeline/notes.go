@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,15 +46,19 @@ const labeledRowsMax = 4
 
 // notesOf returns the notes of a scene from a moment up to a cursor, in the order of time.
 func (x *EventIndex) notesOf(s *view.Scene, from consensus.Time, at view.Cursor) []note {
-	notes := x.changeNotes(from, at)
-	if s.TimelineMarkers != nil {
-		for _, c := range playback.Subtitles(s.Run.Lang, *s.TimelineMarkers, from, at.T) {
-			notes = append(notes, note{period: period{from: c.At, to: c.At}, kind: noteCaption, text: c.Text})
-		}
+	changes := x.changeNotes(from, at)
+	if s.TimelineMarkers == nil {
+		return changes
 	}
 
-	slices.SortStableFunc(notes, func(a, b note) int { return cmp.Compare(a.from, b.from) })
-	return notes
+	var notes []note
+	for _, c := range playback.Subtitles(s.Run.Lang, *s.TimelineMarkers, from, at.T) {
+		for len(changes) > 0 && changes[0].from <= c.At {
+			notes, changes = append(notes, changes[0]), changes[1:]
+		}
+		notes = append(notes, note{period: period{from: c.At, to: c.At}, kind: noteCaption, text: c.Text})
+	}
+	return append(notes, changes...)
 }
 
 // arrangeNotes puts notes into rows, and returns the number of rows. If that exceeds rowsMax, it tries numbers instead.

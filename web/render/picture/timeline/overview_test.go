@@ -34,9 +34,9 @@ at 9s restart n2
 at 10s heal all
 `
 
-func overviewScene(run *view.Run, at, span consensus.Time, isForPrint bool) view.Scene {
+func overviewScene(run *view.Run, at, span consensus.Time) view.Scene {
 	s := scenetest.SceneAt(run, at)
-	s.TimelineStart, s.TimelineSpan, s.IsForPrint = 0, span, isForPrint
+	s.TimelineStart, s.TimelineSpan = 0, span
 	return s
 }
 
@@ -45,7 +45,7 @@ func newTimeline() *Timeline { return &Timeline{EventIndex: new(EventIndex)} }
 // printedTexts returns the texts of a file of some width, and checks that all of it lies on its surface.
 func printedTexts(t *testing.T, s view.Scene, w float64) string {
 	t.Helper()
-	h := PrintedHeight(&s, w, 0)
+	h := PrepareForPrint(&s, w, 0)
 	shapes := scenetest.Shapes(t, newTimeline(), w, h, s)
 	scenetest.Check(t, "the overview", shapes, w, h)
 
@@ -65,8 +65,14 @@ func TestAnOverviewIgnoresWhatFollowsTheCursor(t *testing.T) {
 	for at := 250 * ms; at < 14*second; at += 500 * ms {
 		part := scenetest.Simulate(t, slowAtTheEnd, at)
 		for _, isForPrint := range []bool{false, true} {
-			later := overviewScene(whole, at, 14*second, isForPrint)
-			got, want := scenetest.Printed(newTimeline(), later), scenetest.Printed(newTimeline(), overviewScene(part, at, 14*second, isForPrint))
+			printed := func(run *view.Run) string {
+				s := overviewScene(run, at, 14*second)
+				if isForPrint {
+					PrepareForPrint(&s, 700, 0)
+				}
+				return scenetest.Printed(newTimeline(), s)
+			}
+			got, want := printed(whole), printed(part)
 			if got != want {
 				t.Fatalf("at %v, the later events turn\n%s\ninto\n%s", at, want, got)
 			}
@@ -89,7 +95,7 @@ func TestAnOverviewShowsWhatExplainsTheOutage(t *testing.T) {
 			"attempts, no decision",
 		},
 	} {
-		got := printedTexts(t, overviewScene(scenetest.Simulate(t, script, 12*second), 12*second, 12*second, true), 900)
+		got := printedTexts(t, overviewScene(scenetest.Simulate(t, script, 12*second), 12*second, 12*second), 900)
 		for _, want := range wants {
 			if !strings.Contains(got, want) {
 				t.Errorf("%q is missing in the overview of\n%s\n\n%s", want, script, got)
@@ -107,7 +113,7 @@ func TestNoFaultOrCaptionLosesItsLabel(t *testing.T) {
 		wants = append(wants, fmt.Sprintf("N%d: Disk write = %d ms", 1+i%5, 11+i), markers[i].Caption)
 	}
 
-	s := overviewScene(scenetest.Simulate(t, script, 12*second), 12*second, 12*second, true)
+	s := overviewScene(scenetest.Simulate(t, script, 12*second), 12*second, 12*second)
 	s.TimelineMarkers = &markers
 	for _, width := range []float64{390, 700} {
 		got := printedTexts(t, s, width)
@@ -119,7 +125,7 @@ func TestNoFaultOrCaptionLosesItsLabel(t *testing.T) {
 
 func TestARangeThatBeginsInAnOutageTellsAllOfIt(t *testing.T) {
 	run := scenetest.Simulate(t, "nodes 3\nclients 4\npace 20/s\nat 2s crash n1\nat 2s crash n2\nat 8s restart n1", 12*second)
-	s := overviewScene(run, 12*second, 7*second, true)
+	s := overviewScene(run, 12*second, 7*second)
 	s.TimelineStart = 5 * second
 	if got := printedTexts(t, s, 700); !strings.Contains(got, ", from 2.") {
 		t.Errorf("got %s", got)
@@ -129,11 +135,11 @@ func TestARangeThatBeginsInAnOutageTellsAllOfIt(t *testing.T) {
 func TestAnOverviewOfRandomFaultsStaysOnItsSurface(t *testing.T) {
 	for seed := range uint64(10) {
 		run := scenetest.Simulate(t, viewtest.FaultyScript(seed), 4*second)
-		printedTexts(t, overviewScene(run, 4*second, 4*second, true), 390)
+		printedTexts(t, overviewScene(run, 4*second, 4*second), 390)
 
 		for _, size := range scenetest.Sizes {
 			for _, start := range []consensus.Time{-300 * ms, 0, 700 * ms} {
-				s := overviewScene(run, 4*second, 3*second, false)
+				s := overviewScene(run, 4*second, 3*second)
 				s.TimelineStart = start
 				scenetest.Check(t, "the overview", scenetest.Shapes(t, newTimeline(), size[0], size[1], s), size[0], size[1])
 			}
@@ -151,7 +157,7 @@ func BenchmarkOverviewOfTenMinutes(b *testing.B) {
 
 	for _, at := range []consensus.Time{30 * second, 600 * second} {
 		b.Run(at.String(), func(b *testing.B) {
-			s := overviewScene(run, at, 20*second, false)
+			s := overviewScene(run, at, 20*second)
 			s.TimelineStart = at - 20*second
 			scenetest.Benchmark(b, newTimeline(), s)
 		})
