@@ -21,13 +21,13 @@ jobs:
       image: golang:1.27-trixie
       options: --shm-size=1g --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # The container runs as root, but the runner's user owns the checkout. Git refuses to read such a
       # repository, and go build asks Git for the version.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - if: matrix.target == 'test-extended'
@@ -41,7 +41,7 @@ jobs:
           echo "key=$(go env GOVERSION)-$(date +%G-%V)" >>"$GITHUB_OUTPUT"
           echo "modules=$(go env GOMODCACHE)" >>"$GITHUB_OUTPUT"
           echo "builds=$(go env GOCACHE)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             ${{ steps.go.outputs.modules }}

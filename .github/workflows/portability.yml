@@ -5,7 +5,6 @@ on:
     - cron: '17 4 * * 1'
   pull_request:
     paths: ['internal/build/**']
-  workflow_call:
   workflow_dispatch:
 permissions:
   contents: read
@@ -23,11 +22,11 @@ jobs:
       image: golang:1.27-trixie
       options: --shm-size=1g --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: .ci/run ${{ matrix.target }}

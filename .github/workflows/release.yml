@@ -6,23 +6,18 @@ on:
 permissions:
   contents: write
 jobs:
-  portability:
-    permissions:
-      contents: read
-    uses: ./.github/workflows/portability.yml
   release:
-    needs: portability
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Extract the release notes
         run: |
           awk '/^## / { found = $2 == ENVIRON["GITHUB_REF_NAME"]; next } found' CHANGELOG.md >"$RUNNER_TEMP/notes.md"
           grep -q . "$RUNNER_TEMP/notes.md" || { echo "CHANGELOG.md needs a section '## $GITHUB_REF_NAME'"; exit 1; }
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.27'
           check-latest: true
