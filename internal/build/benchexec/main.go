@@ -34,11 +34,10 @@ func rewriteInPlace(file string) error {
 	if err != nil {
 		return err
 	}
-	if program, err = wasm.WithDirectJumps(program); err != nil {
-		return err
-	}
-	if program, err = wasm.WithUniformCalls(program); err != nil {
-		return err
+	for _, rewrite := range []func([]byte) ([]byte, error){wasm.WithDirectJumps, wasm.WithUniformCalls, wasm.WithSharedAddresses} {
+		if program, err = rewrite(program); err != nil {
+			return err
+		}
 	}
 	return os.WriteFile(file, program, 0o755)
 }

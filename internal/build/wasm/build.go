@@ -5,6 +5,7 @@
 package wasm
 
 import (
+	"bytes"
 	"fmt"
 	"go/version"
 	"hash/crc32"
@@ -27,7 +28,7 @@ type Program struct {
 // Build compiles a program and returns the module. The output of go build stays in cacheFolder, so that an unchanged
 // program is not linked again.
 //
-// Three steps then rewrite the module. If a step does not recognize the compiler's output, Build logs the error and skips
+// Four steps then rewrite the module. If a step does not recognize the compiler's output, Build logs the error and skips
 // the step. It also skips the first step with a release of Go that is not in testedReleases, unless the environment
 // variable TRIM is set. If PLAIN is set, Build skips all steps.
 func (p Program) Build(cacheFolder string) ([]byte, error) {
@@ -57,7 +58,12 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 	}
 
 	// This program was built by the same go command as the module.
-	for _, step := range [...]step{trimmingFor(runtime.Version()), WithDirectJumps, WithUniformCalls} {
+	for _, step := range [...]step{
+		trimmingFor(runtime.Version()),
+		unlessRare("direct jumps", WithDirectJumps),
+		unlessRare("uniform calls", WithUniformCalls),
+		unlessRare("shared addresses", WithSharedAddresses),
+	} {
 		if smaller, err := step(module); err != nil {
 			log.Printf("%s is larger than it could be: %v", p.Package, err)
 		} else {
@@ -65,6 +71,37 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 		}
 	}
 	return module, nil
+}
+
+// unlessRare returns a step that fails unless a rewrite changes at least a quarter of all functions. A rewrite leaves
+// alone what it does not recognize, so nothing else would show that another Go writes other code.
+func unlessRare(name string, rewrite step) step {
+	return func(module []byte) ([]byte, error) {
+		rewritten, err := rewrite(module)
+		if err != nil {
+			return nil, fmt.Errorf("the rewrite %q is left out: %w", name, err)
+		}
+
+		before, after, changed := bodiesOf(module), bodiesOf(rewritten), 0
+		for i := range before {
+			if !bytes.Equal(before[i], after[i]) {
+				changed++
+			}
+		}
+		if 4*changed < len(before) {
+			return nil, fmt.Errorf("the rewrite %q is left out, because it fits only %d of %d functions", name, changed, len(before))
+		}
+		return rewritten, nil
+	}
+}
+
+// bodiesOf returns the functions of a valid module.
+func bodiesOf(module []byte) (bodies [][]byte) {
+	_, _ = rewriteFunctions(module, func(body []byte) []byte {
+		bodies = append(bodies, body)
+		return nil
+	})
+	return bodies
 }
 
 // A step rewrites a module.

@@ -251,7 +251,7 @@ func TestExtendedRewrites(t *testing.T) {
 		check   func(after string) bool
 	}{
 		"Direct":  {WithDirectJumps, func(after string) bool { return after == before }},
-		"Uniform": {WithUniformCalls, func(after string) bool { return after == before }},
+		"Uniform": {withBothCallRewrites, func(after string) bool { return after == before }},
 		"Tables":  {withTrimmedTables, func(after string) bool { return sameButLines(before, after) }},
 	} {
 		module, err := r.rewrite(whole)

@@ -13,6 +13,19 @@ import (
 //
 // Only functions with Go's own calling convention are changed.
 func WithUniformCalls(module []byte) ([]byte, error) {
+	return rewriteGoFunctions(module, func(locals []byte, code []instruction) ([]byte, []instruction) {
+		return locals, unwindByReturn(foldStackOffsets(removeRedundant(code)))
+	})
+}
+
+// WithSharedAddresses does the same for the return addresses of calls. Apply it after WithUniformCalls, which would no
+// longer recognize the functions.
+func WithSharedAddresses(module []byte) ([]byte, error) {
+	return rewriteGoFunctions(module, shareFunctionAddress)
+}
+
+// rewriteGoFunctions is like rewriteFunctions, for the functions with Go's calling convention.
+func rewriteGoFunctions(module []byte, rewrite func(locals []byte, code []instruction) ([]byte, []instruction)) ([]byte, error) {
 	return rewriteFunctions(module, func(body []byte) []byte {
 		locals, code, _, ok := readCode(body)
 		usesGoConvention := ok && bytes.HasPrefix(body[len(locals):], goPrologue) &&
@@ -20,8 +33,8 @@ func WithUniformCalls(module []byte) ([]byte, error) {
 		if !usesGoConvention {
 			return body
 		}
-		code = unwindByReturn(foldStackOffsets(removeRedundant(code)))
-		locals, code = shareFunctionAddress(locals, code)
+
+		locals, code = rewrite(locals, code)
 		out := bytes.Clone(locals)
 		for _, instr := range code {
 			out = append(out, instr.bytes...)
@@ -155,7 +168,7 @@ func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruct
 	const resumePointMask = 1<<16 - 1
 	isReturnAddress := func(n int) bool {
 		isStoredConstant := n >= 2 && startsWith(code[n-2:], opGlobalSet, opLocalGet, opI64Const, opI64Store)
-		return isStoredConstant && code[n].arg > resumePointMask
+		return isStoredConstant && uint64(code[n].arg) > resumePointMask // Go 1.28 sets the highest bit
 	}
 
 	firstReturnAddress := 0

@@ -48,13 +48,18 @@ func TestUniformCode(t *testing.T) {
 			"\x03\x01\x7f\x01\x7e\x01\x7e_\x42\x80\x80\x04_\x21\x02_\x23\x00_\x21\x01_" +
 				"\x24\x00_\x20\x01_\x20\x02_\x42\x05_\x7c_\x37\x03\x00_\x24\x00_\x20\x01_\x42\x85\x80\x08_\x37\x03\x00_\x20\x03_\x0b",
 		},
+		"a return address with the highest bit": {
+			entry + "\x24\x00_\x20\x01_\x42\x85\x80\x7c_\x37\x03\x00_\x0b",
+			"\x03\x01\x7f\x01\x7e\x01\x7e_\x42\x80\x80\x7c_\x21\x02_\x23\x00_\x21\x01_" +
+				"\x24\x00_\x20\x01_\x20\x02_\x42\x05_\x7c_\x37\x03\x00_\x0b",
+		},
 		"another calling convention": {"\x00_\x01_\x0b", ""},
 		"an unknown instruction":     {entry + "\x01_\xfd\x00_\x0b", ""},
 	} {
 		if c.want == "" {
 			c.want = c.body
 		}
-		got, err := WithUniformCalls(moduleWith(c.body))
+		got, err := withBothCallRewrites(moduleWith(c.body))
 		if want := moduleWith(c.want); err != nil || !bytes.Equal(got, want) {
 			t.Errorf("%s: %v\n%x\nwanted\n%x", name, err, got, want)
 		}
@@ -65,4 +70,24 @@ func TestUniformCode(t *testing.T) {
 func moduleWith(body string) []byte {
 	body = strings.ReplaceAll(body, "_", "")
 	return appendBytes([]byte("\x00asm\x01\x00\x00\x00\x0a"), appendBytes([]byte{1}, []byte(body)))
+}
+
+func withBothCallRewrites(module []byte) ([]byte, error) {
+	module, err := WithUniformCalls(module)
+	if err != nil {
+		return nil, err
+	}
+	return WithSharedAddresses(module)
+}
+
+func TestARewriteThatNoLongerFitsIsNamed(t *testing.T) {
+	const known, unknown = "\x01\x01\x7f_\x23\x00_\x21\x01_\x01_\x0b", "\x00_\x01_\x0b"
+	step := unlessRare("uniform calls", WithUniformCalls)
+
+	if _, err := step(moduleWith(known)); err != nil {
+		t.Error(err)
+	}
+	if _, err := step(moduleWith(unknown)); err == nil || !strings.Contains(err.Error(), `"uniform calls" is left out`) {
+		t.Errorf("got %v", err)
+	}
 }
