@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -14,6 +16,7 @@ import (
 	"parley/cmd/parley/mitlab"
 	"parley/cmd/parley/templates"
 	"parley/cmd/parley/wasmhost"
+	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/plugin"
 	"parley/consensus/sim/scenario"
@@ -131,12 +134,54 @@ func chooseEngine(s *scenario.Setup, name string, part mitlab.Part) (wasmFile, e
 func withEngineFlag(c *cobra.Command) *cobra.Command {
 	names := c.Flags().StringArray("engine", nil, "WebAssembly `FILE` or source directory, if the run uses your own implementation")
 	c.PreRunE = func(*cobra.Command, []string) error { // Not while parsing, which shell completion does too.
+		var skeletons []string
 		for _, name := range *names {
-			if _, _, err := loadEngine(name, 0); err != nil {
+			if templates.Language(name) != "" {
+				skeletons = append(skeletons, name)
+			} else if _, _, err := loadEngine(name, 0); err != nil {
 				return wrongUsage(err)
 			}
+		}
+
+		if skeletons != nil {
+			catalog.FindFile = finderIn(skeletons, c.ErrOrStderr())
 		}
 		return nil
 	}
 	return c
+}
+
+// finderIn returns a catalog.FindFile for the folders of skeletons. It builds them only if none has the file yet: another
+// compiler would replace that file with one of another digest.
+func finderIn(skeletons []string, stderr io.Writer) func(digest uint64) (plugin.Runtime, []byte) {
+	var earlier []wasmFile
+	for _, folder := range skeletons {
+		for _, name := range templates.EarlierBuilds(folder) {
+			file, _ := readEngine(name, 0) // one that cannot be read is built again
+			earlier = append(earlier, file)
+		}
+	}
+
+	build := sync.OnceValue(func() (files []wasmFile) {
+		for _, folder := range skeletons {
+			file, err := readEngine(folder, 0)
+			if err != nil {
+				fmt.Fprintln(stderr, err)
+			}
+			files = append(files, file)
+		}
+		return files
+	})
+
+	return func(digest uint64) (plugin.Runtime, []byte) {
+		hasDigest := func(f wasmFile) bool { return consensus.FileDigest(f.content) == digest }
+		files := earlier
+		if !slices.ContainsFunc(files, hasDigest) {
+			files = build()
+		}
+		if i := slices.IndexFunc(files, hasDigest); i >= 0 {
+			return wasmhost.Runtime{}, files[i].content
+		}
+		return nil, nil
+	}
 }

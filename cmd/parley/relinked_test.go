@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"parley/consensus"
 )
 
 // These links are from commit 77df648d3, built with Go 1.26. Later releases of Go compress the same runs differently.
@@ -41,4 +43,21 @@ func TestAFigureOfAnEarlierGoIsTheSameFigure(t *testing.T) {
 	exportFigure("#"+linkOfGo126, "-name", "a").mustMatch(t, statusOK, "Replaced")
 	writeFiles(t, ".", map[string]string{"moved.txt": scriptOfGo126 + "at 500ms mark Two\n"})
 	exportFigure("moved.txt", "-name", "a").mustMatch(t, statusOK, "Replaced")
+}
+
+// The folder has the file of the link, but its sources would give another, or none.
+func TestTheFileOfALinkIsNotBuiltAgain(t *testing.T) {
+	example := textOfFile(t, "../../examples/raft-rust/raft.wasm")
+	folder := t.TempDir()
+	writeFiles(t, folder, map[string]string{"glue_wasip1.go": "not Go", "raft.wasm": example})
+
+	var said strings.Builder
+	if _, file := finderIn([]string{folder}, &said)(consensus.FileDigest([]byte(example))); string(file) != example || said.Len() > 0 {
+		t.Errorf("it found %d bytes, and said %q", len(file), &said)
+	}
+	parley("", "replay", "#"+exampleLinkOfGo126, "-engine", folder).mustMatch(t, statusOK, "the same as the recorded one")
+
+	if _, file := finderIn([]string{folder}, &said)(1); file != nil || !strings.Contains(said.String(), "cannot build") {
+		t.Errorf("for another digest, it found %d bytes, and said %q", len(file), &said)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,6 +23,17 @@ func Language(folder string) string {
 		return "rust"
 	}
 	return ""
+}
+
+// EarlierBuilds returns the paths of the WebAssembly files that Build has left in a folder, with Cargo's default settings.
+func EarlierBuilds(folder string) (files []string) {
+	for _, pattern := range []string{"raft.wasm", "target/wasm32-unknown-unknown/release/*.wasm"} {
+		names, _ := fs.Glob(os.DirFS(folder), pattern) // the patterns are valid
+		for _, name := range names {
+			files = append(files, filepath.Join(folder, name))
+		}
+	}
+	return files
 }
 
 // Build compiles the skeleton in a folder with the user's toolchain, and returns the path of the WebAssembly file. The
