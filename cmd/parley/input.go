@@ -21,7 +21,7 @@ import (
 // scriptFile is the kind of a FILE on the command line that is neither a page nor a journal.
 var scriptFile = textfile.Kind{Name: "a script is 1 MiB, for an experiment 16 KiB, and for a recording", BytesMax: replay.TextMax}
 
-// readFile returns the name of a file for messages, and its text; - is standard input. A journal has no size limit, so it
+// readFile returns the name of a file for messages, and its text; - is standard input. A journal has limits of its own, so it
 // goes to readJournal instead, unless that is nil. If the file is too large, or is not text, the error wraps a *scriptError.
 func (inv *invocation) readFile(ctx context.Context, name string, readJournal func(io.Reader) error) (displayName, text string, err error) {
 	var input io.Reader = interruptibleReader{ctx, inv.stdin}

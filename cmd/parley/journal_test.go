@@ -1,10 +1,10 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -28,14 +28,36 @@ func (e endless) Read(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestAJournalHasNoSizeLimit(t *testing.T) {
-	first, rest, _ := strings.Cut(parley("", "run", "-for", "1s", "-format", "json").stdout, "\n")
-	parts := []io.Reader{strings.NewReader(first)}
-	for range 130 {
-		parts = append(parts, strings.NewReader("\n"), io.LimitReader(endless(' '), 1<<20))
+func TestAnEndlessJournalIsRefused(t *testing.T) {
+	whole := parley("", "run", "-for", "1s", "-format", "json").stdout
+	first, _, _ := strings.Cut(whole, "\n")
+	for _, filler := range []endless{' ', '\n'} {
+		for _, beginning := range []string{first + "\n", whole} {
+			replayStream(t, strings.NewReader(beginning), filler).mustMatch(t, statusUsage, "padded with blank lines")
+		}
 	}
-	replayStream(t, slices.Concat(parts, []io.Reader{strings.NewReader("\n" + rest)})...).
-		mustMatch(t, statusOK, "the same as the recorded one")
+
+	parts, command := []io.Reader{strings.NewReader(first + "\n")}, strings.Repeat("x", 250_000)
+	for i := range 1000 {
+		fields := fmt.Sprintf(`{"event":%d,"time":0,"kind":"invoke","node":"C1","text":%d,"command":"`, i, i+1)
+		parts = append(parts, strings.NewReader(fields), strings.NewReader(command), strings.NewReader("\"}\n"))
+	}
+	replayStream(t, parts...).mustMatch(t, statusUsage, "line 538: its commands and responses take more than 128 MiB")
+}
+
+func TestAJournalWithBlankLinesReplays(t *testing.T) {
+	spaced := strings.ReplaceAll(parley("", "run", "-for", "1s", "-format", "json").stdout, "\n", " \r\n\r\n")
+	replayStream(t, strings.NewReader(spaced)).mustMatch(t, statusOK, "the same as the recorded one")
+}
+
+func TestAJournalThatIsCutInsideACharacterIsIncomplete(t *testing.T) {
+	whole := parley("for 1s\nat 500ms request c1: set x 中文", "run", "-format", "json", "-").stdout
+	inside := strings.LastIndex(whole, "中") + 1
+
+	got, want := replayStream(t, strings.NewReader(whole[:inside])), replayStream(t, strings.NewReader(whole[:inside-1]))
+	if got != want || got.status == statusOK {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
 }
 
 func TestAnEndlessInputThatIsNoJournalIsRefused(t *testing.T) {

@@ -49,9 +49,20 @@ func Read(r io.Reader, kind Kind) (string, error) {
 
 func decode(r io.Reader) io.Reader { return transform.NewReader(r, unicode.BOMOverride(transform.Nop)) }
 
-// Stream is like Read, for a text of any size. The reader fails with ErrNotText where Read would.
+// Stream is like Read, for a text of any size. The reader fails with ErrNotText where Read would, except that it
+// drops a character at the end that was cut off.
 func Stream(r io.Reader) io.Reader {
-	return stream{transform.NewReader(decode(r), encoding.UTF8Validator)}
+	return stream{transform.NewReader(decode(r), cutOffValidator{})}
+}
+
+type cutOffValidator struct{ transform.NopResetter }
+
+func (cutOffValidator) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
+	written, read, err = encoding.UTF8Validator.Transform(dst, src, false)
+	if atEOF && errors.Is(err, transform.ErrShortSrc) {
+		return written, len(src), nil
+	}
+	return written, read, err
 }
 
 type stream struct{ validated io.Reader }

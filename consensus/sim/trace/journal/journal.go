@@ -53,6 +53,14 @@ const (
 	EventsMax = 4_000_000
 	// lastStepEventsMax is how many more are read, because a run finishes the step that reaches its limit.
 	lastStepEventsMax = 1 << 16
+	// TextBytesMax is the largest size of all different texts together. A run ends when it holds half as much (sim.HeldMax),
+	// and its last step cannot add as much again.
+	TextBytesMax = 128 << 20
+	// bytesPerEventMax is what the lines of a journal may take on average, besides the first occurrence of each text. Only a
+	// command occurs again, and the other fields and a sentence need less than it.
+	bytesPerEventMax = 2 * escapedMax * consensus.CommandMax
+	// escapedMax is the largest number of bytes that JSON needs for one.
+	escapedMax = 6
 )
 
 // Begin is the first line.

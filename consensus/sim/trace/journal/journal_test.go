@@ -391,3 +391,18 @@ func TestOtherProgramsReadNamesInsteadOfNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestTheBoundOfTextsFollowsFromThatOfARun(t *testing.T) {
+	if journal.TextBytesMax < sim.HeldMax+2*consensus.SentBytesMax {
+		t.Error("a run could write a journal that cannot be read")
+	}
+}
+
+func TestLongCommandsThatAreRepeatedCanBeRead(t *testing.T) {
+	command := `set x "` + strings.Repeat("<", consensus.CommandMax-10) + `"`
+	file, log, _ := write(t, "nodes 3\npatience 2ms\nat 0s crash n1\nat 0s crash n2\nat 1ms request c1: "+command, 5*consensus.Second)
+
+	if j, err := journal.Read(bytes.NewReader(file), known); err != nil || j.Log.Len() != log.Len() {
+		t.Errorf("%d bytes: %v", len(file), err)
+	}
+}

@@ -28,6 +28,11 @@ func Read(input io.Reader, findProtocol func(engine string) *spec.Protocol) (*Jo
 			return nil, err
 		}
 
+		if r.bytesRead > r.bytesMax() {
+			return nil, &Error{line, phrase.Format("the journal is too long for its {1} events; is it padded with blank lines?", r.journal.Log.Len())}
+		}
+		r.bytesRead += int64(len(text))
+
 		if len(bytes.TrimSpace(text)) == 0 {
 			continue
 		}
@@ -56,13 +61,20 @@ type reader struct {
 	findProtocol  func(engine string) *spec.Protocol
 	formats       *[trace.KindCount]lineFormat
 	textsByNumber map[uint32]string
+	textBytes     int // of those texts
+	bytesRead     int64
+}
+
+// bytesMax returns the most that a run could have written for what has been read. It bounds the time for any input.
+func (r *reader) bytesMax() int64 {
+	return firstLineMax + LineMax + bytesPerEventMax*int64(r.journal.Log.Len()) + escapedMax*int64(r.textBytes)
 }
 
 // textNumberLeadMax is the most by which the number of a text may exceed the number of its event.
 const textNumberLeadMax = 1 << 16
 
-// firstLineMax is the largest size of the first line. JSON needs at most six bytes for a byte of its script.
-const firstLineMax = LineMax + 6*scenario.TextMax
+// firstLineMax is the largest size of the first line, which has the script.
+const firstLineMax = LineMax + escapedMax*scenario.TextMax
 
 // readLine reads a line that is not empty.
 func (r *reader) readLine(b []byte) error {
@@ -230,10 +242,17 @@ func (r *reader) addText(n uint32, text string) error {
 	if int64(n) > int64(r.journal.Log.Len())+textNumberLeadMax {
 		return errors.New("its text number is too high")
 	}
-	if before, ok := r.textsByNumber[n]; ok && before != text {
+
+	switch before, ok := r.textsByNumber[n]; {
+	case ok && before != text:
 		return phrase.Errorf("text {1} had a different value earlier", int(n))
+	case ok:
+	case r.textBytes+len(text) > TextBytesMax:
+		return phrase.Errorf("its commands and responses take more than {1} MiB, which no run can hold", TextBytesMax>>20)
+	default:
+		r.textsByNumber[n] = text
+		r.textBytes += len(text)
 	}
-	r.textsByNumber[n] = text
 	return nil
 }
 
