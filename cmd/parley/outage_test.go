@@ -43,7 +43,7 @@ func TestThePictureHasTheOutagesOfTheStory(t *testing.T) {
 
 		lines := findings.FindAllString(story, -1)
 		if len(lines) == 0 {
-			lines = []string{"No outage."}
+			lines = []string{"No outage"}
 		}
 		if match := onlyOne.FindStringSubmatch(story); match != nil && strings.Count(picture, match[1]) < 2 {
 			t.Errorf("%s: no bar says %s in %s", name, match[1], picture)

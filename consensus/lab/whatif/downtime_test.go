@@ -166,6 +166,7 @@ func TestWhatCountsAsDowntime(t *testing.T) {
 		"a last resort is no timeout of a failover":  {"engine hdfs\n" + load + "at 3s crash n4\nat 3s crash n5\nat 10s restart n4", "session-timeout", "Nothing goes wrong"},
 		"a distant majority is a slow network":       {"preset etcd\nnodes 3\npace 2/s\nfor 20s\nat 5s latency n2 300ms\nat 5s latency n3 300ms", "Nothing goes wrong", "No service"},
 		"one distant node is not":                    {"nodes 3\n" + load + "at 10ms timeout n1\nat 1s latency n3 300ms\nat 3s pause n2 1s", "No service", "Nothing goes wrong"},
+		"no leader is ever elected":                  {"latency 110ms jitter 200ms\n" + load, "No service for 12 s", "Nothing goes wrong"},
 		"a client backs off at the start":            {"nodes 3\npatience 5s\n" + load, "Nothing goes wrong", "No service"},
 		"a leader with a stalled disk does not work": {"nodes 3\n" + load + "at 10ms timeout n1\nat 3s disk n1 30s", "No service for 0.6 s, from 3.0 s | ", "Nothing goes wrong"},
 		"a quorum for no time is none": {

@@ -18,7 +18,7 @@ import (
 	"parley/web/texts"
 )
 
-// oldestBrowsers are those that README.md promises. For them, esbuild adds prefixes and flattens nested styles. It does not
+// oldestBrowsers are those that docs/README.md promises. For them, esbuild adds prefixes and flattens nested styles. It does not
 // replace missing features, so features_test.go looks for those. Chrome 109 is the last release for Windows 7, and
 // Safari 16 the last for the iPhone 8 and X.
 var oldestBrowsers = []api.Engine{

@@ -51,7 +51,7 @@ func TestAnOpenedScriptLeadsToItsWholeRun(t *testing.T) {
 		p, out := pagetest.Load(t, pagetest.Storage{}).Connect()
 		p.Narrow = isNarrow
 		p.Acted(func() { p.OpenFile("for 12s\n" + lostQuorum) })
-		pagetest.Contains(t, "the notice", p.Notices(), "A long outage lies ahead")
+		pagetest.Contains(t, "the notice", p.Notices(), "An outage lies ahead")
 
 		p.PressNotice(wholeRunLabel)
 		s := p.Scene(p.Side())
@@ -89,4 +89,27 @@ func TestAClosedForecastStaysClosed(t *testing.T) {
 
 	p.JumpTo(6 * consensus.Second)
 	pagetest.Contains(t, "the notice during the outage", p.Notices(), "Long outage")
+}
+
+func TestAShortOutageIsForecastOnlyInAnOpenedScript(t *testing.T) {
+	const crash = underLoad + "at 2s crash n1\n"
+	p := pagetest.Load(t, pagetest.Storage{})
+	p.Acted(func() { p.OpenFile("for 5s\n" + crash) })
+	pagetest.Contains(t, "the notice", p.Notices(), "An outage lies ahead")
+}
+
+func TestAWalkthroughLeadsToTheWholeScenario(t *testing.T) {
+	p := pagetest.LoadAt(t, "s=raft-dead-members", pagetest.Storage{})
+	p.Acted(p.Course.Lesson().OpenPlayground)
+	p.PressNotice(wholeRunLabel)
+	pagetest.Expect(t, "the span", p.Timeline.Window().Span, 22*consensus.Second)
+}
+
+func TestTheWholeRunOfARoomPausesNobody(t *testing.T) {
+	r := pagetest.NewRelay()
+	p, _ := pagetest.InRoom(t, r)
+	r.Owns()
+	p.Acted(p.Timeline.ToggleWholeRun)
+	pagetest.Expect(t, "the requests to the room", len(r.Verbs()), 0)
+	pagetest.Expect(t, "the page is live", p.IsLive() && p.Timeline.ShowsWholeRun(), true)
 }

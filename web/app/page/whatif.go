@@ -42,7 +42,7 @@ func (p *Page) Headline(s *player.Side) string {
 
 // OffersWholeRun reports whether a notice leads to the overview: the run is long enough for one, and it is not shown yet.
 func (p *Page) OffersWholeRun(s *player.Side) bool {
-	return p.OffersWhatIf(s) && timeline.IsOverviewSpan(&s.Run, p.End()) && !p.Timeline.ShowsWholeRun()
+	return p.OffersWhatIf(s) && timeline.IsOverviewSpan(&s.Run, p.Timeline.RunEnd()) && !p.Timeline.ShowsWholeRun()
 }
 
 // Forecast returns a sentence about an incident that lies ahead in a long run, such as a script that was just opened, or "".
@@ -51,7 +51,7 @@ func (p *Page) Forecast(s *player.Side) string {
 	if !p.OffersWholeRun(s) || p.unforecastScripts[s.Number] == s.Script {
 		return ""
 	}
-	return narrate.DowntimeAhead(&s.Run, s.Cursor.T, s.Run.CursorAt(p.End()))
+	return narrate.DowntimeAhead(&s.Run, s.Cursor.T, s.Run.CursorAt(p.Timeline.RunEnd()), p.Share.ShowsOriginal())
 }
 
 // Reminder returns the incident that a one-line notice asks about. Unlike an alarm, that notice stays until it is closed.

@@ -65,6 +65,20 @@ func (d *Timeline) leaveWholeRun() {
 // ShowsWholeRun reports whether the timeline is visible, and covers all of the run that the visitor can jump to.
 func (d *Timeline) ShowsWholeRun() bool { return d.isWhole && d.ws.IsPanelVisible(TabTimeline) }
 
+// ShowsOverview reports whether the timeline is visible, and shows the whole run or an overview of some of it.
+func (d *Timeline) ShowsOverview() bool {
+	return d.ws.IsPanelVisible(TabTimeline) && (d.isWhole || timeline.IsOverviewSpan(&d.ws.Side().Run, d.window.Span))
+}
+
+// RunEnd returns where the whole run ends. After a walkthrough, the visitor may not have seen all of its script yet.
+func (d *Timeline) RunEnd() consensus.Time {
+	w := d.ws
+	if !w.Share.ShowsOriginal() || w.Traits().IsInRoom {
+		return w.End()
+	}
+	return max(w.End(), min(w.Share.Origin().LinkInfo.End, w.Side().Head.Time))
+}
+
 // ToggleWholeRun opens the timeline with the whole run, and rests at its end. If that is shown, it zooms in again.
 func (d *Timeline) ToggleWholeRun() {
 	w := d.ws
@@ -74,9 +88,15 @@ func (d *Timeline) ToggleWholeRun() {
 	}
 
 	w.CloseDialogs()
-	w.Pause()
-	w.JumpTo(w.End())
+	w.Player.ClearNotices()
 	d.isWhole = true
+	if !w.Traits().IsInRoom {
+		w.Pause()
+		w.Player.ExtendFrontier(d.RunEnd())
+		w.JumpTo(w.End())
+	} else if !w.IsLive() { // A pause would stop every tab.
+		w.GoLive()
+	}
 
 	if w.Narrow {
 		w.ShowTab(TabTimeline)

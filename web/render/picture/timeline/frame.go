@@ -70,8 +70,8 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 		at = s.Run.CursorAt(end)
 	}
 	f.downtime = s.Run.Downtime(a.Start, at)
-	if s.IsForPrint {
-		a.headerHeight = f.write(s.TimelineHeading)
+	if s.TimelineTexts != nil {
+		a.headerHeight = f.write(s.TimelineTexts.Heading)
 	}
 
 	// The lanes come first. The notes then take what they need, and the legend gets the rest.
@@ -82,11 +82,9 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 	spare -= float64(f.rowCount) * noteRowHeight
 
 	f.legend = d.legendOf(s)
-	if s.IsForPrint {
-		f.legend = append(f.legend, outageLegend(s.Run, f.downtime.Outages, f.w)...)
-		f.legend = append(f.legend, d.keyLegend(s.Run, at)...)
+	if lineCount := max(0, int(spare/lineHeight-.5)); len(f.legend) > lineCount {
+		f.legend = f.legend[:lineCount]
 	}
-	f.legend = f.legend[max(0, len(f.legend)-max(0, int(spare/lineHeight-.5))):]
 
 	legendHeight := 0.
 	if len(f.legend) > 0 {
@@ -97,12 +95,11 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 }
 
 // write sets the lines above a file, and returns their height.
-func (f *frame) write(heading *[]string) (height float64) {
-	if heading == nil {
+func (f *frame) write(sentences []string) (height float64) {
+	if len(sentences) == 0 {
 		return timelineHeaderHeight
 	}
 
-	sentences := *heading
 	f.headline = wrap(sentences[0], f.w/display.BoldWidthFactor, headlineFontSize)
 	for _, sentence := range sentences[1:] {
 		f.sentences = append(f.sentences, wrap(sentence, f.w, textFontSize)...)

@@ -22,6 +22,7 @@ const (
 	noteFault noteKind = iota
 	noteAction
 	noteCaption
+	noteKindCount
 )
 
 type note struct {
@@ -42,7 +43,7 @@ const (
 )
 
 // labeledRowsMax is the number of rows up to which notes keep a text that is longer than their duration.
-const labeledRowsMax = 4
+const labeledRowsMax = 6
 
 // notesOf returns the notes of a scene from a moment up to a cursor, in the order of time.
 func (x *EventIndex) notesOf(s *view.Scene, from consensus.Time, at view.Cursor) []note {
@@ -69,16 +70,16 @@ func (a *axes) arrangeNotes(notes []note, rowsMax int) (rowCount int) {
 	return min(rowCount, rowsMax)
 }
 
-// packNotes puts each note into the first row that has room. With isTight, a text must fit within the duration of its note.
+// packNotes puts each note into the first row of its kind that has room. Faults get the top rows, so they are the last to
+// lack one. With isTight, a text must fit within the duration of its note.
 func (a *axes) packNotes(notes []note, isTight bool) (rowCount int) {
-	const gap = 4
-	var rowEnds []float64
+	var rowEnds [noteKindCount][]float64
 	numberCount := 0
 
 	for i := range notes {
 		n := &notes[i]
 		left, right := a.x(max(n.from, a.Start)), a.x(n.to)
-		width := display.Style{FontSize: noteFontSize}.WidestWidth(n.text) + 2*gap
+		width := display.Style{FontSize: noteFontSize}.WidestWidth(n.text) + 8
 
 		n.number = 0
 		if n.kind == noteCaption || isTight && width > right-left || width > max(left-a.gutter, right-left, a.w-right) {
@@ -97,12 +98,22 @@ func (a *axes) packNotes(notes []note, isTight bool) (rowCount int) {
 			n.labelX = left - width
 		}
 
-		if n.row = slices.IndexFunc(rowEnds, func(end float64) bool { return end <= min(left, n.labelX) }); n.row < 0 {
-			n.row, rowEnds = len(rowEnds), append(rowEnds, 0)
+		ends := &rowEnds[n.kind]
+		if n.row = slices.IndexFunc(*ends, func(end float64) bool { return end <= min(left, n.labelX) }); n.row < 0 {
+			n.row, *ends = len(*ends), append(*ends, 0)
 		}
-		rowEnds[n.row] = max(right, n.labelX+width)
+		(*ends)[n.row] = max(right, n.labelX+width)
 	}
-	return len(rowEnds)
+
+	for kind, ends := range rowEnds {
+		for i := range notes {
+			if notes[i].kind == noteKind(kind) {
+				notes[i].row += rowCount
+			}
+		}
+		rowCount += len(ends)
+	}
+	return rowCount
 }
 
 // legendLine is a line of text below the lanes.
@@ -140,50 +151,12 @@ func (d *Timeline) legendOf(s *view.Scene) (lines []legendLine) {
 			lines = append(lines, legendLine{text: text})
 		}
 	}
-	return lines
-}
 
-// outageLegend lists the outages of a file, if its headline has only summed them up.
-func outageLegend(run *view.Run, outages []view.Outage, w float64) (lines []legendLine) {
-	if len(outages) <= narrate.ListedOutagesMax {
-		return nil
-	}
-
-	items := make([]string, len(outages))
-	for i, o := range outages {
-		items[i] = run.Lang.Get("overview.outages.item", "length", narrate.Seconds(o.Duration()), "time", narrate.Moment(o.From))
-	}
-	return remark(run.Lang.Get("overview.outages", "list", run.Lang.Clauses(items[0], items[1:]...)), w)
-}
-
-var keyTexts = [statusCount]string{
-	isCandidate: "overview.key.candidate", isLeader: "overview.key.leader", isPaused: "overview.key.paused", isDown: "overview.key.down",
-}
-
-// keyLegend explains the kinds of bars that an overview has, but that are all too narrow to explain themselves.
-func (d *Timeline) keyLegend(run *view.Run, at view.Cursor) []legendLine {
-	const visibleMin, wideMin = 3, 90 // in pixels
-	a, text := &d.axes, ""
-
-	for s, key := range keyTexts {
-		widest := 0.
-		for i := range a.nodeLaneCount {
-			for _, p := range d.EventIndex.nodePeriods[i].statuses[s] {
-				widest = max(widest, a.x(min(p.to, at.T))-a.x(max(p.from, a.Start)))
+	if s.TimelineTexts != nil {
+		for _, remark := range s.TimelineTexts.Remarks {
+			for _, text := range wrap(remark, w, textFontSize) {
+				lines = append(lines, legendLine{text: text, isRemark: true})
 			}
-		}
-		if key != "" && a.isOverview && widest >= visibleMin && widest < wideMin {
-			text = run.Lang.Join(text, run.Lang.Get(key, "leader", run.LeaderWord()))
-		}
-	}
-	return remark(text, d.frame.w)
-}
-
-// remark returns the lines of a text in the legend that belongs to no note.
-func remark(text string, w float64) (lines []legendLine) {
-	for _, line := range wrap(text, w, textFontSize) {
-		if line != "" {
-			lines = append(lines, legendLine{text: line, isRemark: true})
 		}
 	}
 	return lines

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"math"
+	"slices"
 
 	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
@@ -11,10 +12,14 @@ import (
 // wanted height, unless the texts need more. If none is wanted, the contents decide.
 func PrepareForPrint(s *view.Scene, w, wanted float64) (height float64) {
 	const ample, detailedHeight = 1e6, 400
-	s.IsForPrint, s.TimelineHeading = true, headingOf(s)
+	s.IsForPrint, s.TimelineTexts = true, &view.TimelineTexts{Heading: headingOf(s)}
 
 	d := Timeline{EventIndex: new(EventIndex)}
 	d.EventIndex.CatchUp(s.Run)
+	d.layOut(w, ample, s)
+	remarks := []string{outageList(s.Run, d.frame.downtime.Outages), d.key(s)}
+	s.TimelineTexts.Remarks = slices.DeleteFunc(remarks, func(text string) bool { return text == "" })
+
 	frameHeight := d.layOut(w, ample, s)
 	laneCount := float64(d.axes.laneCount())
 
@@ -28,7 +33,7 @@ func PrepareForPrint(s *view.Scene, w, wanted float64) (height float64) {
 }
 
 // headingOf returns the story's findings, and then the settings. A short range has a heading only if something went wrong.
-func headingOf(s *view.Scene) *[]string {
+func headingOf(s *view.Scene) []string {
 	run := s.Run
 	downtime := run.Downtime(s.TimelineStart, s.Cursor)
 	sentences := narrate.DescribeDowntime(run, s.Cursor, &downtime)
@@ -42,5 +47,46 @@ func headingOf(s *view.Scene) *[]string {
 	default:
 		sentences = []string{run.Lang.Get("overview.no-outage")}
 	}
-	return new(append(sentences, narrate.DescribeSetup(run)))
+	return append(sentences, narrate.DescribeSetup(run))
+}
+
+// outageList names each outage, if the headline has only summed them up.
+func outageList(run *view.Run, outages []view.Outage) string {
+	if len(outages) <= narrate.ListedOutagesMax {
+		return ""
+	}
+
+	items := make([]string, len(outages))
+	for i, o := range outages {
+		items[i] = run.Lang.Get("overview.outages.item", "length", narrate.Seconds(o.Duration()), "time", narrate.Moment(o.From))
+	}
+	return run.Lang.Get("overview.outages", "list", run.Lang.Clauses(items[0], items[1:]...))
+}
+
+// keys explain the bars that are narrower than their words need, in pixels.
+var keys = [statusCount]struct {
+	text  string
+	width float64
+}{
+	isCandidate: {"overview.key.candidate", 60}, isLeader: {"overview.key.leader", 90},
+	isPaused: {"overview.key.paused", 36}, isDown: {"overview.key.down", 28},
+}
+
+// key explains the kinds of bars that an overview has, but that are all too narrow to explain themselves.
+func (d *Timeline) key(s *view.Scene) (text string) {
+	const visibleMin = 3
+	a, run := &d.axes, s.Run
+
+	for kind, key := range keys {
+		widest := 0.
+		for i := range a.nodeLaneCount {
+			for _, p := range d.EventIndex.nodePeriods[i].statuses[kind] {
+				widest = max(widest, a.x(min(p.to, s.Cursor.T))-a.x(max(p.from, a.Start)))
+			}
+		}
+		if a.isOverview && widest >= visibleMin && widest < key.width {
+			text = run.Lang.Join(text, run.Lang.Get(key.text, "leader", run.LeaderWord()))
+		}
+	}
+	return text
 }

@@ -24,7 +24,7 @@ func Moment(t consensus.Time) string { return availability.Moment(t) }
 // LastDowntime returns the latest long outage before the cursor, or else the latest deposition of a working leader. news
 // is a sentence for as long as that lasts. Lessons and summaries rely on [LastIncident] being about safety alone.
 func LastDowntime(run *view.Run, at view.Cursor) (last Incident, news string, ok bool) {
-	outage, hasOutage := run.Index.Meter.LastLongOutage(at.Since(0))
+	outage, hasOutage := run.Index.Meter.LastOutage(at.Since(0), true)
 	deposedAt, isReplaced, wasDeposed := run.Index.Meter.LastDeposition(at.Events)
 
 	switch {
@@ -44,8 +44,9 @@ func LastDowntime(run *view.Run, at view.Cursor) (last Incident, news string, ok
 }
 
 // DowntimeAhead returns a sentence about a long outage or a deposition between a moment and the end of a run, or "".
-func DowntimeAhead(run *view.Run, now consensus.Time, end view.Cursor) string {
-	if outage, ok := run.Index.Meter.LastLongOutage(end.Since(0)); ok && outage.To > now {
+// If the run is new to the visitor, a short outage counts too.
+func DowntimeAhead(run *view.Run, now consensus.Time, end view.Cursor, isNew bool) string {
+	if outage, ok := run.Index.Meter.LastOutage(end.Since(0), !isNew); ok && outage.To > now {
 		return run.Lang.Get("incident.outage.ahead")
 	}
 	if t, _, ok := run.Index.Meter.LastDeposition(end.Events); ok && t > now {
