@@ -74,8 +74,8 @@ var stories = map[string]struct {
 		"N4 becomes the leader of term 2", "N4 commits everything up to index 2", "N2 denies N1 a pre-vote"}},
 	"raft-deaf-follower": {shows: []string{
 		"N1 becomes the leader of term 1", "N1 sees the newer term 2 from N2 and steps down", "N1 becomes the leader of term 3", "from N2 and steps down"}},
-	"raft-slow-network": {shows: []string{"N1 becomes the leader of term 1", "and steps down", "timed out without winning its election"}},
-	"raft-dead-members": {shows: []string{"N1 becomes the leader of term 1", "N1 steps down: it has not heard from a majority", "N1 becomes the leader of term 2"}},
+	"raft-slow-network":    {shows: []string{"N1 becomes the leader of term 1", "and steps down", "timed out without winning its election"}},
+	"raft-dead-members":    {shows: []string{"N1 becomes the leader of term 1", "N1 steps down: it has not heard from a majority", "N1 becomes the leader of term 2"}},
 	"raft-rolling-restart": {shows: []string{"N3 restarts as a follower", "N2 restarts as a follower", "N3 becomes the leader of term 3"}},
 	"raft-dropped-pre-vote": {shows: []string{
 		"N1 appends C1's request 1", "N3 has pre-votes from a majority", "N1 restarts as a follower and recovers from disk: term 1",
