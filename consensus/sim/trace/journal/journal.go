@@ -59,6 +59,8 @@ const (
 	// bytesPerEventMax is what the lines of a journal may take on average, besides the first occurrence of each text. Only a
 	// command occurs again, and the other fields and a sentence need less than it.
 	bytesPerEventMax = 2 * escapedMax * consensus.CommandMax
+	// blankBytesPerEventMax leaves room for a program that doubles the ends of lines. Parley writes no blank line.
+	blankBytesPerEventMax = 16
 	// escapedMax is the largest number of bytes that JSON needs for one.
 	escapedMax = 6
 )

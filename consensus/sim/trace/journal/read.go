@@ -28,12 +28,13 @@ func Read(input io.Reader, findProtocol func(engine string) *spec.Protocol) (*Jo
 			return nil, err
 		}
 
-		if r.bytesRead > r.bytesMax() {
+		if r.bytesRead > r.bytesMax() || r.blankBytes > LineMax+blankBytesPerEventMax*int64(r.journal.Log.Len()) {
 			return nil, &Error{line, phrase.Format("the journal is too long for its {1} events; is it padded with blank lines?", r.journal.Log.Len())}
 		}
 		r.bytesRead += int64(len(text))
 
 		if len(bytes.TrimSpace(text)) == 0 {
+			r.blankBytes += int64(len(text))
 			continue
 		}
 		if r.journal.End != nil {
@@ -63,6 +64,7 @@ type reader struct {
 	textsByNumber map[uint32]string
 	textBytes     int // of those texts
 	bytesRead     int64
+	blankBytes    int64 // of those
 }
 
 // bytesMax returns the most that a run could have written for what has been read. It bounds the time for any input.
