@@ -93,3 +93,7 @@ func TestTheManualExplainsAnOutage(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortRunKeepsItsMechanismInTheStory(t *testing.T) {
+	parley("", "run", "multipaxos-lease", "-format", "story").mustMatch(t, statusOK, "N1 holds a lease", "N2 ignores N3's prepare request")
+}

@@ -134,7 +134,7 @@ func TestTheStoryStatesOutages(t *testing.T) {
 
 func TestWhatIfFitsItsColumnsAndHasLinesToPaste(t *testing.T) {
 	table := parley("", "run", "-format", "what-if", "../../consensus/lab/whatif/testdata/the-last-in-sync-broker-dies.txt")
-	table.mustMatch(t, statusOK, `\n# off kafka\.eligible-replicas `, `\noption unclean\.leader\.election\.enable on `)
+	table.mustMatch(t, statusOK, `\n# delete: off kafka\.eligible-replicas `, `\noption unclean\.leader\.election\.enable on `)
 	for line := range strings.Lines(table.stdout) {
 		if len([]rune(line)) > 101 {
 			t.Errorf("this line is too long: %s", line)
