@@ -28,6 +28,7 @@ func (p *Page) keep(script, cursor, frontier, playing string) {
 	p.t.Helper()
 	p.before(`if (location.protocol !== "about:" && !sessionStorage.getItem("parley.bench")) {
 		sessionStorage.setItem("parley.bench", "once");
+		history.replaceState(null, ""); // the entry's own work would win
 		sessionStorage.setItem("parley.run.script", ` + quote(script) + `);
 		sessionStorage.setItem("parley.run.cursor", ` + quote(cursor) + `);
 		sessionStorage.setItem("parley.run.frontier", ` + quote(frontier) + `);

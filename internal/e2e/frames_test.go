@@ -103,7 +103,7 @@ func BenchmarkFrames(b *testing.B) {
 		p.Wait(ready)
 		p.Click("#fold-timeline")
 		p.WaitFor("#timeline .scene")
-		p.Click(".timelinebox .bar button:nth-of-type(1)") // from 720 ms to 1.4 s across the timeline
+		p.Click(".timelinebox .bar button:nth-of-type(2)") // from 720 ms to 1.4 s across the timeline
 		p.setSpeed(4)
 		// To the end of what was seen: three quarters of the timeline are full.
 		p.do("go to the end", chromedp.Evaluate[chromedp.Void](`document.querySelector('[data-testid="scrubber"]')

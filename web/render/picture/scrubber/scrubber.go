@@ -20,6 +20,34 @@ type Scrubber struct {
 	model      view.Scrubber // what the strip of the scene's run shows
 	stripLeft  float64       // in pixels
 	stripWidth float64       // in pixels
+
+	kept []keptModel // by strip
+}
+
+// keptModel spares a long run the search for the marks of each pixel, in the many frames in which nothing is added to it.
+type keptModel struct {
+	inputs modelInputs
+	model  view.Scrubber
+}
+
+type modelInputs struct {
+	run                         *view.Run
+	forks, events, harms, width int
+	end, expandedEnd            consensus.Time // the second changes with the scale
+}
+
+// modelOf returns what strip i shows of a run.
+func (sc *Scrubber) modelOf(i int, run *view.Run, scale view.Scale, end consensus.Time) view.Scrubber {
+	if i == len(sc.kept) {
+		sc.kept = append(sc.kept, keptModel{})
+	}
+
+	harms := run.Harms(view.Cursor{Events: run.Len()})
+	inputs := modelInputs{run, run.Forks(), run.Len(), len(harms), int(sc.stripWidth), end, scale.Expand(end)}
+	if inputs != sc.kept[i].inputs {
+		sc.kept[i] = keptModel{inputs, run.Scrubber(inputs.width, scale, end)}
+	}
+	return sc.kept[i].model
 }
 
 // stripMargin keeps the ends of the strip inside the surface, so that a finger can reach them.
@@ -47,7 +75,7 @@ func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 	l.Layer(0)
 	scale := view.NewScale(seenUntil, s.Run, sc.OtherRuns...)
 	for i, run := range append([]*view.Run{s.Run}, sc.OtherRuns...) {
-		model := run.Scrubber(int(sc.stripWidth), scale, stripEnd(scale.Compress(seenUntil)))
+		model := sc.modelOf(i, run, scale, stripEnd(scale.Compress(seenUntil)))
 		sc.drawStrip(l, theme, run, &model, sc.layOutStrip(i, h), float64(model.X(seenUntil)))
 		if i == 0 {
 			sc.model = model

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
 	"parley/web/render/picture/surface"
@@ -136,5 +137,16 @@ func TestStripCoversWhatWasSeenAndIsRarelyRescaled(t *testing.T) {
 	}
 	if changes > 50 {
 		t.Errorf("the strip was stretched %d times in ten minutes", changes)
+	}
+}
+
+func TestAKeptStripLooksLikeANewOne(t *testing.T) {
+	run, kept := viewtest.Open(t, viewtest.FaultyScript(1)+"at 2s pace 0/s\n"), new(Scrubber)
+	for at := 50 * ms; at < 8*consensus.Second; at += 50 * ms {
+		run.Until(at - at%(400*ms) + 400*ms) // as on the page, events arrive in batches
+		s := scenetest.SceneAt(run.Run, at)
+		if got, want := scenetest.Printed(kept, s), scenetest.Printed(new(Scrubber), s); got != want {
+			t.Fatalf("at %v, got\n%s\nwant\n%s", at, got, want)
+		}
 	}
 }
