@@ -28,6 +28,7 @@ func TestExtendedADroppedOutageLeadsToItsPictureAndItsCure(t *testing.T) {
 		p.Click(whatIfButton)
 		p.Wait(`document.querySelector('[data-replay="prevents"]')?.textContent.includes("PreVote")`)
 		p.Press("\x1b")
+		p.Wait(`document.querySelector("#replays") === null`) // on a phone, the table covers Share
 
 		p.share()
 		p.Click("#save-picture:enabled")

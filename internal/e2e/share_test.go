@@ -321,6 +321,7 @@ func TestExtendedFiles(t *testing.T) {
 	open(q, write("recording.txt", recording))
 	q.WaitFor(tick)
 	q.Press(kb.Escape)
+	q.Wait(`document.querySelector("#sharing") === null`)
 
 	// Other files are refused, and the run stays.
 	open(q, write("trace.jsonl", journal))

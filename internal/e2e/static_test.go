@@ -166,6 +166,7 @@ func TestExtendedStaticSiteWithRelay(t *testing.T) {
 		t.Errorf("the short link is %s", short)
 	}
 	anna.Press(kb.Escape)
+	anna.Wait(`document.querySelector("#sharing") === null`)
 	room := anna.createRoom(host.Server)
 	anna.WaitText("#room-join-at", strings.TrimPrefix(relay.URL, "http://")+"/join")
 	ben := join(t, host.Server, room, "Ben", "join")
