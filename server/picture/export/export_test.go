@@ -1,6 +1,7 @@
 package export
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -161,5 +162,29 @@ func TestRoundsTakeThePlaceOfMessages(t *testing.T) {
 		if got := strings.Contains(string(svg), ">vote?<"); err != nil || got != want {
 			t.Errorf("detail %q shows the request for votes: %t, %v", detail, got, err)
 		}
+	}
+}
+
+func TestATimelineWithHundredsOfFaultsLosesNoLabel(t *testing.T) {
+	const faultCount = 300
+	text := "nodes 3\n"
+	for i := range faultCount {
+		text += fmt.Sprintf("at %dms disk n%d %dms\n", 1000+50*i, 1+i%3, 11+i)
+	}
+	script, err := scenario.ParseCanonical(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	svg, err := Make(t.Context(), &script, 17*consensus.Second, Options{Format: "svg", View: "timeline"})
+	for i := range faultCount {
+		if label := fmt.Sprintf("Disk write = %d ms", 11+i); !strings.Contains(string(svg), label) {
+			t.Fatalf("the SVG lacks %q: %v", label, err)
+		}
+	}
+
+	_, err = Make(t.Context(), &script, 17*consensus.Second, Options{Format: "png", View: "timeline"})
+	if message := fmt.Sprint(err); !strings.Contains(message, "SVG") || !strings.Contains(message, "-until") {
+		t.Errorf("a PNG that cannot hold the labels gives: %v", err)
 	}
 }

@@ -2,9 +2,11 @@ package export
 
 import (
 	"errors"
+	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
@@ -20,15 +22,23 @@ type Size struct{ W, H float64 }
 // TimelineWidth is the width of a timeline in a file of its own, unless its author chooses another.
 const TimelineWidth = 800
 
-// Bounds of a picture's width and height, in pixels.
+// Bounds of the width and height that an author may choose, in pixels. The contents of an SVG may make it higher.
 const (
 	SizeMin = 200.
 	SizeMax = 4000.
 )
 
-// clamped returns the size with both sides between SizeMin and SizeMax.
-func (s Size) clamped() Size {
-	return Size{max(SizeMin, min(s.W, SizeMax)), max(SizeMin, min(s.H, SizeMax))}
+// clamped returns the size with both sides at least SizeMin.
+func (s Size) clamped() Size { return Size{max(SizeMin, s.W), max(SizeMin, s.H)} }
+
+// CheckForPNG returns an error if the labels of a timeline have made it too high for a PNG, which takes memory for each pixel.
+// The error is a sentence without a full stop.
+func (s Size) CheckForPNG() error {
+	if s.H > SizeMax {
+		return phrase.Errorf("a PNG is at most {1} pixels high, too little for all labels: choose SVG, or a shorter time range",
+			strconv.Itoa(SizeMax))
+	}
+	return nil
 }
 
 // describePicture returns the title and the colors of a picture.

@@ -3,6 +3,7 @@ package figureedit
 import (
 	"bytes"
 	"encoding/base64"
+	"fmt"
 	"html"
 	"image"
 	"image/color"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/web/render/picture/display"
 )
 
@@ -126,5 +128,25 @@ func TestThePreviewOfAGIFHasItsColors(t *testing.T) {
 	d.HandleCommand("format", "gif")
 	if got := d.PreviewAddress(); !strings.Contains(got, "theme=light") {
 		t.Errorf("the preview is %s", got)
+	}
+}
+
+func TestATimelineThatIsTooHighForAPNGIsWholeAsAnSVG(t *testing.T) {
+	script := "nodes 3\n"
+	for i := range 300 {
+		script += fmt.Sprintf("at %dms disk n1 %dms\n", 1+3*i, 11+i)
+	}
+	d := draftOf(t, script, consensus.Second)
+	d.Rasterize = func(display.Drawing, int, int, float64) *image.RGBA { return image.NewRGBA(image.Rect(0, 0, 1, 1)) }
+	d.look.View = "timeline"
+
+	d.HandleCommand("format", "png")
+	if len(d.File) > 0 || !strings.Contains(d.problem, "SVG") || strings.Contains(d.Form(), "<img") {
+		t.Errorf("the PNG has %d bytes, and the editor says %q", len(d.File), d.problem)
+	}
+
+	d.HandleCommand("format", "svg")
+	if !bytes.Contains(d.File, []byte("Disk write = 310 ms")) || d.problem != "" {
+		t.Errorf("the SVG lacks the last label, and the editor says %q", d.problem)
 	}
 }

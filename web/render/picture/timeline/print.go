@@ -11,7 +11,7 @@ import (
 // PrepareForPrint turns a scene into that of a file with a timeline of width w, and returns the file's height. That is the
 // wanted height, unless the texts need more. If none is wanted, the contents decide.
 func PrepareForPrint(s *view.Scene, w, wanted float64) (height float64) {
-	const ample, detailedHeight = 1e6, 400
+	const ample, detailedHeight = 1e9, 400
 	s.IsForPrint, s.TimelineTexts = true, &view.TimelineTexts{Heading: headingOf(s)}
 
 	d := Timeline{EventIndex: new(EventIndex)}
