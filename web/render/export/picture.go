@@ -35,7 +35,7 @@ func (s Size) clamped() Size { return Size{max(SizeMin, s.W), max(SizeMin, s.H)}
 // The error is a sentence without a full stop.
 func (s Size) CheckForPNG() error {
 	if s.H > SizeMax {
-		return phrase.Errorf("a PNG is at most {1} pixels high, too little for all labels: choose SVG, or a shorter time range",
+		return phrase.Errorf("the labels need a height above {1}, too much for a PNG: choose SVG, or a shorter time range",
 			strconv.Itoa(SizeMax))
 	}
 	return nil
