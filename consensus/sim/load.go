@@ -13,6 +13,9 @@ type load struct {
 	commandCount  uint32
 }
 
+// LoadCount returns the number of commands that the built-in load has sent.
+func (w *World) LoadCount() int { return int(w.load.commandCount) }
+
 // restartLoad starts, changes or ends the load after the parameter Pace was set.
 func (w *World) restartLoad() {
 	w.load.keySeq, w.load.overdue = 0, false

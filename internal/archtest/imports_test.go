@@ -31,7 +31,7 @@ var groups = []group{
 	{name: "algorithms", pkgs: []string{"consensus/raft", "consensus/paxos", "consensus/caspaxos", "consensus/systems/...", "consensus/plugin"},
 		mayImport: "contract", independent: true, because: "an engine knows no World, no trace and no other engine"},
 	{name: "machines", pkgs: []string{"consensus/machine/..."}, mayImport: "contract", because: "a state machine knows no algorithm"},
-	{name: "sim", pkgs: []string{"consensus/sim", "consensus/sim/replay/rerun"}, mayImport: "contract trace",
+	{name: "sim", pkgs: []string{"consensus/sim", "consensus/sim/cutoff", "consensus/sim/replay/rerun"}, mayImport: "contract trace",
 		because: "the World gets its engines from the caller, and treats all of them alike"},
 	{name: "trace", pkgs: []string{"consensus/sim/...", "consensus/catalog/library"}, mayImport: "contract content",
 		because: "traces, scripts and recordings are read without a World"},
