@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/sorting"
 )
 
 // Blocks checks an algorithm that tolerates Byzantine nodes (spec.ByzantineInfo) after every event. It does not
@@ -131,7 +132,8 @@ func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 			distinct[v] = true
 		}
 	})
-	votes := slices.SortedFunc(maps.Keys(distinct), func(x, y vote) int { return cmp.Compare(x.term, y.term) })
+	votes := slices.Collect(maps.Keys(distinct))
+	sorting.Func(votes, func(x, y vote) int { return cmp.Compare(x.term, y.term) })
 	quorumRounds := b.prevoteQuorumRounds(votes)
 	for id := consensus.NodeID(1); int(id) <= b.nodeCount; id++ {
 		nodeVotes := slices.DeleteFunc(slices.Clone(votes), func(v vote) bool { return v.signer != id })

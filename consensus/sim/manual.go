@@ -3,12 +3,12 @@ package sim
 import (
 	"cmp"
 	"errors"
-	"slices"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
+	"parley/internal/sorting"
 )
 
 // During manual delivery, messages between nodes are held until an action releases them, and timers and the load are
@@ -130,7 +130,7 @@ func (w *World) releaseAll() {
 			slots = append(slots, uint32(i))
 		}
 	}
-	slices.SortFunc(slots, func(a, b uint32) int { return cmp.Compare(w.flights[a].id, w.flights[b].id) })
+	sorting.Func(slots, func(a, b uint32) int { return cmp.Compare(w.flights[a].id, w.flights[b].id) })
 	for _, slot := range slots {
 		w.release(slot)
 	}

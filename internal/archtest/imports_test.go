@@ -25,7 +25,7 @@ var groups = []group{
 		"consensus/catalog/catalogtest", "web/app/page/pagetest", "web/render/picture/scene/scenetest", "web/render/model/view/viewtest",
 	}, mayImport: "contract algorithms machines trace sim check results frame catalog lab room tab content display pictures render table app wasm server"},
 
-	{name: "contract", pkgs: []string{"consensus", "consensus/spec", "internal/phrase", "internal/markup", "internal/spreadsheet", "internal/wire", "consensus/record", "consensus/stream", "internal/threshold", "internal/stray", "internal/textfile"},
+	{name: "contract", pkgs: []string{"consensus", "consensus/spec", "internal/phrase", "internal/markup", "internal/spreadsheet", "internal/wire", "consensus/record", "consensus/stream", "internal/threshold", "internal/stray", "internal/textfile", "internal/sorting"},
 		because: "everything else imports it"},
 	{name: "content", pkgs: []string{"content/...", "docs"}, because: "it only embeds text files"},
 	{name: "algorithms", pkgs: []string{"consensus/raft", "consensus/paxos", "consensus/caspaxos", "consensus/systems/...", "consensus/plugin"},
@@ -168,7 +168,7 @@ type restriction struct {
 
 var restrictions = []restriction{
 	{
-		pkgs:   []string{"consensus/...", "live/frame", "internal/phrase", "live/tab", "internal/threshold", "internal/wire"},
+		pkgs:   []string{"consensus/...", "live/frame", "internal/phrase", "live/tab", "internal/threshold", "internal/wire", "internal/sorting"},
 		except: []string{"consensus/sim/scenario/scenariotest", "consensus/check/linearizability/oracle"},
 		only: []string{
 			"bufio", "bytes", "cmp", "compress/flate", "encoding/base64", "encoding/binary", "encoding/csv", "encoding/hex", "encoding/json", "errors",

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"math"
 	"reflect"
-	"slices"
+
+	"parley/internal/sorting"
 )
 
 // SelfCoder is a slice type with an encoding of its own, which Value uses instead of the usual one.
@@ -95,7 +96,7 @@ func (c *Coder) codeSlice(v reflect.Value) {
 // codeMap encodes or decodes a map whose keys are unsigned numbers.
 func (c *Coder) codeMap(v reflect.Value) {
 	keys := v.MapKeys()
-	slices.SortFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(a.Uint(), b.Uint()) })
+	sorting.Func(keys, func(a, b reflect.Value) int { return cmp.Compare(a.Uint(), b.Uint()) })
 	n := c.Length(len(keys), unboundedLen, 1)
 	if c.Reading && n > 0 {
 		v.Set(reflect.MakeMap(v.Type()))

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
 	"parley/internal/limit"
+	"parley/internal/sorting"
 	"parley/live/frame"
 )
 
@@ -502,7 +503,7 @@ func (q *question) seenBy(m *member) frame.Question {
 	}
 
 	if !m.isOwner && !q.Open { // the order would tell what the first or the last one has answered
-		slices.SortFunc(seen.Given, func(a, b frame.MemberAnswer) int { return cmp.Compare(a.Choice, b.Choice) })
+		sorting.Func(seen.Given, func(a, b frame.MemberAnswer) int { return cmp.Compare(a.Choice, b.Choice) })
 		seen.Missed = make([]uint32, len(q.Missed))
 	}
 	return seen

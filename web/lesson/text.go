@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/internal/sorting"
 	"parley/web/render/model/view"
 )
 
@@ -138,7 +139,7 @@ func (p *parser) assignSections(sections map[string]*Section) {
 			}
 			return hash
 		}
-		slices.SortFunc(step.Text.Answers, func(a, b AnswerText) int { return cmp.Compare(rank(a), rank(b)) })
+		sorting.Func(step.Text.Answers, func(a, b AnswerText) int { return cmp.Compare(rank(a), rank(b)) })
 	}
 	for _, id := range slices.Sorted(maps.Keys(sections)) {
 		p.lineNumber = sections[id].Line

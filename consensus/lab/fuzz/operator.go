@@ -8,6 +8,7 @@ import (
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/spec"
+	"parley/internal/sorting"
 )
 
 // addOperatorRequests is a fault: an operator requests up to four random operations, such as adding a member.
@@ -78,7 +79,7 @@ func (s *Fuzzer) startNodesLate(run *scenario.Script) {
 
 // normalizeActions sorts the actions by time. It leaves out those that name a node which does not exist at their time.
 func normalizeActions(run *scenario.Script) {
-	slices.SortStableFunc(run.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
+	sorting.StableFunc(run.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 	currentSetup := run.Setup
 	kept := run.Actions[:0]
 	for _, a := range run.Actions {

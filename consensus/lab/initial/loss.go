@@ -9,6 +9,7 @@ import (
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/spec"
 	"parley/internal/phrase"
+	"parley/internal/sorting"
 )
 
 // logs has the log of each node, from N1 on.
@@ -60,7 +61,7 @@ func (t *table) judgeEntries() error {
 			entries = append(entries, end(disk.Log[:i+1]))
 		}
 	}
-	slices.SortFunc(entries, func(p, q position) int { return cmp.Or(p.index-q.index, p.term-q.term) })
+	sorting.Func(entries, func(p, q position) int { return cmp.Or(p.index-q.index, p.term-q.term) })
 	entries = slices.Compact(entries)
 
 	losses := map[position]loss{}

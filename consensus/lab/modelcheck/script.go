@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/sorting"
 )
 
 // The times in the script of a schedule (a sequence of moves). To lose a message, its link is cut one tick before it is
@@ -84,7 +85,7 @@ func scriptOf(config sim.Config, moves []Move, hasAsyncWrites bool) (scenario.Sc
 		return script, err
 	}
 	script.Actions = append(script.Actions, cutActions(messages, script.Duration)...)
-	slices.SortStableFunc(script.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
+	sorting.StableFunc(script.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 	err = addMessageActions(&script, config, messages)
 	return script, err
 }

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/practice/problem"
 	"parley/internal/phrase"
+	"parley/internal/sorting"
 )
 
 // The mistakes in Read problems.
@@ -81,7 +82,7 @@ func (h history) check() linearizability.Verdict {
 			linearizability.Event{Kind: linearizability.Invoke, Client: client, Seq: 1, Index: uint32(op.Start - initialWrite.Start), Text: command},
 			linearizability.Event{Kind: linearizability.Response, Client: client, Seq: 1, Index: uint32(op.End - initialWrite.Start), Text: result})
 	}
-	slices.SortFunc(events, func(a, b linearizability.Event) int { return int(a.Index) - int(b.Index) })
+	sorting.Func(events, func(a, b linearizability.Event) int { return int(a.Index) - int(b.Index) })
 	checker := linearizability.New(kvMachine)
 	checker.Add(events...)
 	checker.CheckPending()

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
+	"parley/internal/sorting"
 )
 
 // Never is the value of a run that ended before the measured thing had happened. It is larger than all other values,
@@ -158,7 +159,7 @@ func (r *run) waitPercentile(w window, endKind trace.Kind, percent int) Point {
 	if len(waits) == 0 {
 		return Point{Never, w.from}
 	}
-	slices.SortStableFunc(waits, func(a, b Point) int { return cmp.Compare(a.Value, b.Value) })
+	sorting.StableFunc(waits, func(a, b Point) int { return cmp.Compare(a.Value, b.Value) })
 	return waits[Rank(len(waits), percent)]
 }
 

@@ -11,6 +11,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/machine"
 	"parley/internal/phrase"
+	"parley/internal/sorting"
 )
 
 // Bounds of the cache.
@@ -333,6 +334,6 @@ func (c *Cache) Summary(topics []string, limit int) (lines []consensus.Field) {
 		lines = append(lines, consensus.Field{Value: c.Items[i].Key + " = " + c.Items[i].Value})
 	}
 	// The items are in the order of their use, in which the lines would swap places with every read.
-	slices.SortFunc(lines, func(a, b consensus.Field) int { return strings.Compare(a.Value, b.Value) })
+	sorting.Func(lines, func(a, b consensus.Field) int { return strings.Compare(a.Value, b.Value) })
 	return lines
 }

@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/internal/sorting"
 	"parley/live/frame"
 	"parley/web/app/live"
 	"parley/web/render/model/view"
@@ -65,7 +66,7 @@ func (c *Classroom) MemberWrites() (writes []inspect.Bar, nextCommand string) {
 			}
 		}
 	}
-	slices.SortFunc(writes, func(a, b inspect.Bar) int { return a.InvokeEvent - b.InvokeEvent })
+	sorting.Func(writes, func(a, b inspect.Bar) int { return a.InvokeEvent - b.InvokeEvent })
 	return writes, nextCommand
 }
 

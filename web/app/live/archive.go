@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/sorting"
 	"parley/web/app/player"
 )
 
@@ -89,7 +90,7 @@ func (a *Archive) List(current string) (list []*Class) {
 			list = append(list, class)
 		}
 	}
-	slices.SortFunc(list, func(x, y *Class) int { return strings.Compare(y.Date+" "+y.RoomID, x.Date+" "+x.RoomID) })
+	sorting.Func(list, func(x, y *Class) int { return strings.Compare(y.Date+" "+y.RoomID, x.Date+" "+x.RoomID) })
 	return list
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/sorting"
 	"parley/internal/spreadsheet"
 	"parley/web/texts"
 )
@@ -60,7 +61,7 @@ func (all *Results) put(result Result) bool {
 	old := all.Find(result.Run, result.Number)
 	if old == nil {
 		*all = append(*all, result)
-		slices.SortFunc(*all, func(a, b Result) int { return cmp.Or(cmp.Compare(a.Run, b.Run), cmp.Compare(a.Number, b.Number)) })
+		sorting.Func(*all, func(a, b Result) int { return cmp.Or(cmp.Compare(a.Run, b.Run), cmp.Compare(a.Number, b.Number)) })
 		return true
 	}
 
@@ -117,14 +118,14 @@ func (all Results) Students() (students []Student) {
 	}
 
 	numberNamesakes(students)
-	slices.SortStableFunc(students, func(a, b Student) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+	sorting.StableFunc(students, func(a, b Student) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
 	return students
 }
 
 // numberNamesakes gives a number to each student who has the name of one who joined earlier. A room keeps the names of its
 // members apart, but results also have those who have left it.
 func numberNamesakes(students []Student) {
-	slices.SortFunc(students, func(a, b Student) int { return cmp.Compare(a.Member, b.Member) })
+	sorting.Func(students, func(a, b Student) int { return cmp.Compare(a.Member, b.Member) })
 	for i := range students {
 		name, rivals := students[i].Name, students[:i]
 		hasSameName := func(other Student) bool {

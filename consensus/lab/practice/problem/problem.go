@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/internal/sorting"
 )
 
 // Kind is the question that a problem asks. Links depend on the values.
@@ -107,7 +108,7 @@ func (p *Problem) Options() (options []Option) {
 		}
 	}
 
-	slices.SortFunc(options, func(a, b Option) int {
+	sorting.Func(options, func(a, b Option) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Index, b.Index), cmp.Compare(a.Term, b.Term), cmp.Compare(a.Value, b.Value))
 	})
 	if isPaxos {

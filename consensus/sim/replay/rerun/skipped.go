@@ -1,13 +1,12 @@
 package rerun
 
 import (
-	"slices"
-
 	"parley/consensus"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
+	"parley/internal/sorting"
 )
 
 // FindSkipped runs a script as far as its actions need, for about maxEvents events at most, and returns ListSkipped of
@@ -59,7 +58,7 @@ func ListSkipped(w *sim.World, events []trace.Event, end consensus.Time, lines [
 			all = append(all, skipped{number, phrase.Format("no such message was sent by {1}", end.String())})
 		}
 	}
-	slices.SortFunc(all, func(a, b skipped) int { return int(a.number) - int(b.number) })
+	sorting.Func(all, func(a, b skipped) int { return int(a.number) - int(b.number) })
 
 	actions := w.Actions()
 	for _, s := range all {

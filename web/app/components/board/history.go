@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
+	"parley/internal/sorting"
 	"parley/web/render/model/view"
 	"parley/web/texts"
 )
@@ -99,7 +100,9 @@ func valueHue(value string) int {
 // timeAxis returns the position of each time, up to the last response.
 func timeAxis(ops []problem.Op) []int {
 	x := []int{-eventGap / 2}
-	for _, op := range slices.SortedFunc(slices.Values(ops), func(a, b problem.Op) int { return a.End - b.End }) {
+	byEnd := slices.Clone(ops)
+	sorting.Func(byEnd, func(a, b problem.Op) int { return a.End - b.End })
+	for _, op := range byEnd {
 		for len(x) <= op.End {
 			x = append(x, x[len(x)-1]+eventGap)
 		}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
+	"parley/internal/sorting"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/render/text/narrate"
@@ -141,7 +142,7 @@ func mergedFeed(w *workspace.Workspace, q narrate.FeedQuery) []sideLine {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b sideLine) int {
+	sorting.StableFunc(all, func(a, b sideLine) int {
 		if a.AfterCursor != b.AfterCursor {
 			if b.AfterCursor {
 				return -1

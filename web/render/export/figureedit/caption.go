@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/sorting"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
@@ -33,7 +34,7 @@ func (d *Draft) notableMoments() (markers []scenario.Marker) {
 	}
 
 	scrubber := d.run.Scrubber(momentsMax, view.Scale{}, d.original.End)
-	slices.SortFunc(scrubber.Marks, func(a, b view.ScrubberMark) int { return cmp.Compare(a.FirstEvent, b.FirstEvent) })
+	sorting.Func(scrubber.Marks, func(a, b view.ScrubberMark) int { return cmp.Compare(a.FirstEvent, b.FirstEvent) })
 	for _, mark := range scrubber.Marks {
 		at := roundUp(d.run.Event(mark.FirstEvent).T)
 		isTooClose := len(markers) > 0 && at-markers[len(markers)-1].At < commitGap

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus/lab/practice/homework"
 	"parley/consensus/lab/practice/problem"
+	"parley/internal/sorting"
 	"parley/web/render/text/feedback"
 )
 
@@ -43,7 +44,7 @@ func (b *Book) Results() (results []Result) {
 			g := groupOf(e.Answers[i])
 			g.Students = append(g.Students, e.Name)
 		}
-		slices.SortStableFunc(groups[1:], func(x, y Group) int { return len(y.Students) - len(x.Students) })
+		sorting.StableFunc(groups[1:], func(x, y Group) int { return len(y.Students) - len(x.Students) })
 
 		alone := homework.Link{Set: homework.Set{Title: b.Title, Problems: b.problems[i : i+1]}}
 		results = append(results, Result{p, b.heading(i), address(b.site, alone), groups})

@@ -7,6 +7,8 @@ import (
 	"image/color"
 	"maps"
 	"slices"
+
+	"parley/internal/sorting"
 )
 
 // paletteSize is the largest number of colors in a PNG or GIF palette.
@@ -16,7 +18,8 @@ const paletteSize = 256
 // where the nearest color is good enough. So the file is half as large, and is made in half the time.
 func ReduceColors(src *image.RGBA) *image.Paletted {
 	runs, pixelsByColor := findColorRuns(src)
-	byFrequency := slices.SortedFunc(maps.Keys(pixelsByColor), func(a, b color.RGBA) int {
+	byFrequency := slices.Collect(maps.Keys(pixelsByColor))
+	sorting.Func(byFrequency, func(a, b color.RGBA) int {
 		return cmp.Or(int(a.A)-int(b.A), // nothing can stand in for transparency
 			pixelsByColor[b]-pixelsByColor[a], int(a.R)-int(b.R), int(a.G)-int(b.G), int(a.B)-int(b.B))
 	})

@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/machine"
 	"parley/consensus/sim/trace"
+	"parley/internal/sorting"
 )
 
 // Table compares what the nodes store, item by item. Unlike a [Copy], it includes log entries that are not applied yet.
@@ -95,7 +96,7 @@ func (run *Run) Table(eventCount, columnCount int) *Table {
 	}
 
 	if !run.IsPipeline() {
-		slices.SortFunc(t.Columns, func(a, b Column) int { return strings.Compare(a.key, b.key) })
+		sorting.Func(t.Columns, func(a, b Column) int { return strings.Compare(a.key, b.key) })
 	}
 
 	// A missed item adds more than the most recent topic can, so it always outranks recency.

@@ -17,6 +17,7 @@ import (
 	"slices"
 
 	"parley/consensus/lab/sweep"
+	"parley/internal/sorting"
 )
 
 // runValue is the value of a measure in one run.
@@ -37,7 +38,7 @@ func sampleOf(r sweep.Results, cell, measure int) (s sample) {
 			s = append(s, runValue{inUnits(v), run})
 		}
 	}
-	slices.SortFunc(s, func(a, b runValue) int { return cmp.Or(cmp.Compare(a.value, b.value), a.run-b.run) })
+	sorting.Func(s, func(a, b runValue) int { return cmp.Or(cmp.Compare(a.value, b.value), a.run-b.run) })
 	return s
 }
 

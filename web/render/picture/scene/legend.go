@@ -3,6 +3,7 @@ package scene
 import (
 	"slices"
 
+	"parley/internal/sorting"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/cluster"
@@ -33,7 +34,7 @@ func Legend(s *view.Scene, withLogs bool) (rows []LegendRow) {
 		}
 		return len(legendOrder)
 	}
-	slices.SortStableFunc(symbols, func(a, b picture.Symbol) int { return rank(a) - rank(b) })
+	sorting.StableFunc(symbols, func(a, b picture.Symbol) int { return rank(a) - rank(b) })
 	if withLogs {
 		symbols = append(symbols, new(logs.Logs).Symbols(w, h, s)...)
 	}

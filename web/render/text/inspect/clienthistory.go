@@ -8,6 +8,7 @@ import (
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/sorting"
 	"parley/web/render/model/view"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
@@ -209,7 +210,7 @@ func RecentExchanges(s *view.Scene, client consensus.NodeID, limit int) (exchang
 		pick(&run.Index.Requests[requests[i]])
 	}
 
-	slices.SortFunc(picked, func(a, b *view.RequestRecord) int { return int(a.InvokeEvent) - int(b.InvokeEvent) })
+	sorting.Func(picked, func(a, b *view.RequestRecord) int { return int(a.InvokeEvent) - int(b.InvokeEvent) })
 
 	for _, r := range picked {
 		x := describeExchange(run, at, describeRequest(run, *r, at))

@@ -2,12 +2,12 @@ package narrate
 
 import (
 	"cmp"
-	"slices"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/sorting"
 	"parley/web/render/model/view"
 )
 
@@ -51,7 +51,7 @@ func timeToWin(run *view.Run, st *trace.State, n *trace.Node) (needed consensus.
 	q := run.QuorumsOf(st, n.Members)
 	voters := n.Tally.Union(consensus.SetOf(n.ID))
 	others := run.Cluster().Reachable(st, n.ID).Minus(voters).Members()
-	slices.SortFunc(others, func(a, b consensus.NodeID) int { return cmp.Compare(roundTrip(a), roundTrip(b)) })
+	sorting.Func(others, func(a, b consensus.NodeID) int { return cmp.Compare(roundTrip(a), roundTrip(b)) })
 	for ; !q.CanElect(voters) && len(others) > 0; others = others[1:] {
 		voters.Add(others[0])
 		needed = roundTrip(others[0])

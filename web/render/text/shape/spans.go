@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/sorting"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
@@ -197,7 +198,7 @@ func (a *Arrow) landing(m Moment, quorums spec.Quorums) consensus.Time {
 	if len(arrivals) == 0 {
 		return arrivalOf(m, a.first).at
 	}
-	slices.SortFunc(arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
+	sorting.Func(arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
 
 	// A prepare points at the promise that it wins, which begins once the other nodes are no quorum; see readTerm.
 	all := consensus.FirstNodes(len(m.State.Nodes))
