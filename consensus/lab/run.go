@@ -12,6 +12,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
+	"parley/consensus/sim/cutoff"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
@@ -49,19 +50,30 @@ func Run(script string) (verdict.Verdict, error) {
 // CheckComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
 // for the message that triggers it.
 func CheckComplete(w *sim.World, end consensus.Time) error {
-	now := w.Now().String()
-	switch waiting := w.WaitingActions(); {
-	case w.HaltReason() != "":
-		return errors.New("the run ends at " + now + ": " + phrase.English(w.HaltReason()))
-	case w.HoldsTooMuch():
-		return errors.New("the run hit a limit at " + now + ": its messages and disks exceed " + strconv.Itoa(sim.HeldMax>>20) +
-			" MiB; use a shorter run, or fewer and smaller messages")
-	case w.Now() < end:
-		return errors.New("the run hit a limit at " + now + ": it has " + strconv.Itoa(w.EventCount()) +
-			" events; use a shorter run or a lighter load")
-	case len(waiting) > 0:
+	if sentence := ExplainCutoff(w, end, func() bool { return true }); sentence != "" {
+		return errors.New(phrase.English(sentence))
+	}
+	if waiting := w.WaitingActions(); len(waiting) > 0 {
 		action := w.Actions()[waiting[0]-1]
 		return errors.New(strconv.Quote(action.String()) + " never happened: no such message was sent by " + end.String())
 	}
 	return nil
+}
+
+// ExplainCutoff returns a phrase that says where and why a run has ended before end, or "" if no limit has stopped it. While
+// hasTime returns true, it runs the script with lighter loads, to name one that fits. See package cutoff.
+func ExplainCutoff(w *sim.World, end consensus.Time, hasTime func() bool) string {
+	if !w.LimitReached() {
+		return ""
+	}
+	config, err := catalog.Config(*w.Setup())
+	c := cutoff.Of(w, config, end)
+	if c == nil {
+		return ""
+	}
+
+	for isDone := err != nil; !isDone && hasTime(); { // A World from outside the catalog cannot be started again.
+		isDone = c.Advance()
+	}
+	return c.Phrase()
 }

@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/sim"
 	"parley/consensus/spec"
 	"parley/internal/tier"
 )
@@ -82,8 +83,7 @@ var stallsWithout = map[string]string{
 
 func TestSampledAStallThatARuleWouldCureIsNeverAllowed(t *testing.T) {
 	if !tier.Soak.Enabled() {
-		defer func(n int) { eventBudget = n }(eventBudget)
-		eventBudget = 50_000
+		sim.ShrinkEventLimit(t, 50_000)
 	}
 	protocols := catalog.Known().Protocols
 	for _, p := range tier.Sample(protocols[:3], protocols) {
@@ -124,8 +124,7 @@ func TestExtendedHarshSettings(t *testing.T) {
 
 // testHarshSettings checks that, with all rules on, the experiments find a cause for every stall.
 func testHarshSettings(t *testing.T, seeds int) {
-	defer func(n int) { eventBudget = n }(eventBudget)
-	eventBudget = 100_000
+	sim.ShrinkEventLimit(t, 100_000)
 	changes := []string{
 		"latency 60ms", "latency 400ms", "latency n2 300ms", "jitter 0s", "jitter 200ms", "loss 40%", "loss 90%", "loss n1 80%",
 		"disk 300ms", "disk n1 1s", "cpu 5ms", "cpu n2 100ms", "bandwidth 0.02Mbit/s", "reorder 50%", "patience 20ms",

@@ -28,9 +28,6 @@ const (
 	patientClient = consensus.ClientFirst
 )
 
-// eventBudget is the number of events that each copy may simulate. Tests lower it.
-var eventBudget = 1_000_000
-
 // probe is a copy of a Monitor that follows a fork of its World.
 type probe struct {
 	Monitor
@@ -156,7 +153,8 @@ func (m *Monitor) newProbe(underLoad bool, removed ...cause) *probe {
 	return p
 }
 
-func (p *probe) isSpent() bool { return p.fork.EventCount() >= eventBudget || p.fork.LimitReached() }
+// isSpent reports whether the copy has used its budget, which is that of any run.
+func (p *probe) isSpent() bool { return p.fork.LimitReached() }
 
 func (p *probe) hasWaited(timeouts int) bool {
 	if p.underLoad && p.failedRequests < timeouts { // A light load takes longer to try every node.

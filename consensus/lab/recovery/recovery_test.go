@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/tier"
@@ -164,10 +165,12 @@ func TestLimitsOfSettings(t *testing.T) {
 }
 
 func TestSpentBudgetIsUnknownOnlyWhileProgressing(t *testing.T) {
-	defer func(n int) { eventBudget = n }(eventBudget)
-	eventBudget = 5000
+	const budget = 5000
 	for script, want := range map[string]Outcome{slowSnapshot("raft"): Unknown, splitVotes: Stalled} {
-		if v := play(t, script).Probe(); v.Outcome != want || v.Events < eventBudget {
+		sim.ShrinkEventLimit(t, sim.EventsMax)
+		m := play(t, script)
+		sim.ShrinkEventLimit(t, budget)
+		if v := m.Probe(); v.Outcome != want || v.Events < budget {
 			t.Errorf("got %q after %d events, want %q", v, v.Events, want)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/lab/recovery"
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // Monitor collects the Evidence from a World while it runs.
@@ -17,6 +18,7 @@ type Monitor struct {
 
 	world      *sim.World
 	eventCount int
+	isCutShort bool // the limit of events has kept Advance from reaching its end
 	violations []Violation
 	lastWrites map[consensus.NodeID]trace.ClientWrite // by client
 	unchanged  int                                    // the answered writes that changed nothing
@@ -37,6 +39,7 @@ const eventsPerBatch = 4096
 // done reports whether the World has reached end, or one of its limits.
 func (m *Monitor) Advance(end consensus.Time) (events []trace.Event, done bool) {
 	done = m.world.RunUntil(end, eventsPerBatch) || m.world.LimitReached()
+	m.isCutShort = m.world.Now() < end && m.world.EventCount() >= sim.EventLimit()
 	_, events = m.world.Drain()
 	for i := range events {
 		m.Observe(&events[i])
@@ -74,7 +77,15 @@ func (m *Monitor) changedNothing(response *trace.Event) bool {
 func (m *Monitor) Verdict() Verdict { return m.VerdictWith(recovery.Verdict{}) }
 
 // Probe returns the verdict on the events so far, after probing a copy of the cluster. See [recovery.Monitor.Probe].
-func (m *Monitor) Probe() Verdict { return m.VerdictWith(m.Cluster.Probe()) }
+//
+// A run that has reached the limit of events before its end is not probed. Whether the cluster works at that moment says
+// nothing about the faults that were still to come.
+func (m *Monitor) Probe() Verdict {
+	if m.isCutShort {
+		return m.VerdictWith(recovery.Verdict{Outcome: recovery.Unknown, Why: phrase.Format("the run has ended before its script")})
+	}
+	return m.VerdictWith(m.Cluster.Probe())
+}
 
 // VerdictWith returns the verdict on the events so far and on an earlier probe.
 func (m *Monitor) VerdictWith(probe recovery.Verdict) Verdict {
@@ -84,6 +95,6 @@ func (m *Monitor) VerdictWith(probe recovery.Verdict) Verdict {
 		History: m.Responses.Verdict, ResponseTime: m.Responses.ResponseTime,
 		Missing: m.Writes.Count(trace.FateMissing), Uncertain: m.Writes.Count(trace.FateUncertain), Lost: m.Writes.Count(trace.FateLost),
 		Confirmed: m.Writes.Count(trace.FateConfirmed) - m.unchanged,
-		Probe:     probe, IsCutShort: m.world.HoldsTooMuch() || m.world.HaltReason() != "",
+		Probe:     probe, IsCutShort: m.isCutShort || m.world.HoldsTooMuch() || m.world.HaltReason() != "",
 	})
 }

@@ -67,7 +67,7 @@ type Evidence struct {
 	Confirmed int
 
 	Probe      recovery.Verdict // zero if there was none
-	IsCutShort bool             // the World has halted or is too large, so that a copy of it cannot continue either
+	IsCutShort bool             // the World has halted or is too large, so that no probe can tell how the script ends
 }
 
 // Verdict is the result of all checks, with the evidence for it.
