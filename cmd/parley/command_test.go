@@ -346,7 +346,7 @@ func TestRunStops(t *testing.T) {
 	if status != 1 || !strings.Contains(stderr.String(), "stopped at 0s of 3600s") {
 		t.Errorf("a run that was told to stop: %d, %q", status, stderr.String())
 	}
-	status = runCommandLine(context.Background(), []string{"run", "-for", "3600s"}, nil, full{}, &stderr)
+	status = runCommandLine(context.Background(), []string{"run", "-for", "60s"}, nil, full{}, &stderr)
 	if status != 1 || !strings.Contains(stderr.String(), "no space left") {
 		t.Errorf("a run into a full disk: %d, %q", status, stderr.String())
 	}

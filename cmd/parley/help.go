@@ -59,7 +59,8 @@ With -format json, each line is an object with kind, event (its index, from 0), 
 followed by the fields of that kind (see below). Times are integer nanoseconds, nodes are strings,
 and sets of nodes are arrays of strings. Empty fields are omitted. The first object (kind "begin")
 has version (of this format), engine, epoch, script and, if terms are ballots, ballots (a ballot is
-round*ballots + the proposer's number). The last one (kind "end") has time, events, violations and
+round*ballots + the proposer's number). If a limit ends the run before its script, it also has
+cutoff, which says where and why. The last one (kind "end") has time, events, violations and
 digest. If the linearizability checker ran out of budget, it also has unknown, with the reason.
 Unless the cluster still works at the end, "parley run" adds recovery (the outcome) and reason.
 Later versions may add kinds and fields, but will keep these names. Programs should read the JSON,

@@ -82,7 +82,7 @@ func TestTheJournalOfARunThatHitsItsLimitReplays(t *testing.T) {
 
 	var said strings.Builder
 	runCommandLine(t.Context(), []string{"run", "-nodes", "99", "-for", "3000s", "-format", "json"}, nil, file, &said)
-	if !strings.Contains(said.String(), "hit a limit") {
+	if !strings.Contains(said.String(), "has reached the limit") {
 		t.Fatal(said.String())
 	}
 	parley("", "replay", file.Name()).mustMatch(t, statusOK, `the same as the recorded one: 4000\d\d\d events`)

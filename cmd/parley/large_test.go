@@ -63,7 +63,7 @@ func TestALargeRunEndsEverywhereAtTheSameEvent(t *testing.T) {
 
 	r := parley("", "run", "-script", link)
 	if end := fmt.Sprintf("# %d events, 0 violations, recovery unknown, until %s\ndigest %016x\n", head.EventCount, scenario.FormatSpan(head.Time), head.Digest); r.status != statusFailed ||
-		!strings.HasSuffix(r.stdout, end) || !strings.Contains(r.stderr, "its messages and disks exceed 64 MiB") {
+		!strings.HasSuffix(r.stdout, end) || !strings.Contains(r.stderr, "its messages and disks exceed the limit of 64 MiB") {
 		t.Errorf("on the command line it ends with %s%s, in the page with %s", r.stdout[max(0, len(r.stdout)-100):], r.stderr, end)
 	}
 }

@@ -28,7 +28,15 @@ const (
 	statusUnknown  = 5 // a check could not decide, and no other one found a violation
 )
 
+// gcPercent is GOGC for the commands that hold a whole run. Nearly all of their heap is live and has no pointers, so frequent
+// collections cost little, whereas the default would almost double their memory.
+const gcPercent = 15
+
 func main() {
+	if holdsRun := len(os.Args) > 1 && (os.Args[1] == "run" || os.Args[1] == "export"); holdsRun && os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(gcPercent)
+	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // so that a second Ctrl-C ends the program at once
 	os.Exit(runCommandLine(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))

@@ -1,19 +1,22 @@
 package main
 
 import (
+	"cmp"
 	"html"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"parley/docs"
 )
 
-var svgText = regexp.MustCompile(`<text[^>]*>([^<]*)</text>`)
+var svgText = regexp.MustCompile(`<text[^>]* y="([^"]*)"[^>]*>([^<]*)</text>`)
 
-// timelineTexts returns the texts of the timeline that export draws of a script.
+// timelineTexts returns the texts of the timeline that export draws of a script, from the top down.
 func timelineTexts(t *testing.T, script string, flags ...string) string {
 	t.Helper()
 	r := parley(script, append([]string{"export", "-view", "timeline", "-format", "svg", "-theme", "light", "-"}, flags...)...)
@@ -21,9 +24,16 @@ func timelineTexts(t *testing.T, script string, flags ...string) string {
 		t.Fatalf("%+v", r)
 	}
 
+	y := func(match []string) float64 {
+		value, _ := strconv.ParseFloat(match[1], 64)
+		return value
+	}
+	matches := svgText.FindAllStringSubmatch(r.stdout, -1)
+	slices.SortStableFunc(matches, func(a, b []string) int { return cmp.Compare(y(a), y(b)) })
+
 	var texts []string
-	for _, match := range svgText.FindAllStringSubmatch(r.stdout, -1) {
-		texts = append(texts, html.UnescapeString(match[1]))
+	for _, match := range matches {
+		texts = append(texts, html.UnescapeString(match[2]))
 	}
 	return strings.Join(texts, " ")
 }
@@ -66,16 +76,6 @@ func TestTheRangeOfATimeline(t *testing.T) {
 		if strings.Contains(got, "N1 → N2 cut") != want[0] || strings.Contains(got, "Disk write") != want[1] {
 			t.Errorf("with %q: %s", flags, got)
 		}
-	}
-}
-
-func TestATimelineThatIsTooLongNamesUntil(t *testing.T) {
-	const script = "nodes 9\nclients 8\npace 1000/s\nfor 600s"
-	if r := parley(script, "export", "-view", "timeline", "-format", "svg", "-"); r.status == 0 || !strings.Contains(r.stderr, "-until") {
-		t.Errorf("got %d, %s", r.status, r.stderr)
-	}
-	if got := timelineTexts(t, script, "-until", "4s"); !strings.Contains(got, "Clients") {
-		t.Errorf("got %s", got)
 	}
 }
 

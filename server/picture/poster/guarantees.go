@@ -8,12 +8,18 @@ import (
 	"parley/web/render/text/narrate"
 )
 
+// Follow returns the run of a World that the caller advances. It must pass all events to [Run.AddEvents].
+func Follow(w *sim.World) *Run {
+	r := &Run{World: w}
+	r.View.Open(w.Protocol(), w.Machine(), *w.Setup(), presenter.For)
+	return r
+}
+
 // ViewOf returns the page's model of a trace that consists of the given events of w.
 func ViewOf(w *sim.World, events []trace.Event) (*view.Run, error) {
-	r := Run{World: w}
-	r.View.Open(w.Protocol(), w.Machine(), *w.Setup(), presenter.For)
+	r := Follow(w)
 	const firstEventIndex = 0
-	return &r.View, r.addEvents(firstEventIndex, events)
+	return &r.View, r.AddEvents(firstEventIndex, events)
 }
 
 // LostGuarantees returns an English explanation for each guarantee of the algorithm that no longer applies in w.

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/lab"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter"
@@ -27,8 +31,9 @@ type Budget struct {
 var (
 	// ServerBudget is for requests to a server. It allows a fraction of a second of work.
 	ServerBudget = Budget{Events: 100_000, Bytes: 32 << 20, InFlight: 500, TimelineEvents: 1500}
-	// LocalBudget is for commands on one's own machine.
-	LocalBudget = Budget{Events: 1_000_000, Bytes: 4 << 30, InFlight: 10_000, TimelineEvents: 100_000}
+	// LocalBudget is for commands on one's own machine. It adds no limit to those of the World, which stops by itself
+	// after the step that reaches sim.EventsMax.
+	LocalBudget = Budget{Events: 2 * sim.EventsMax, Bytes: math.MaxInt, InFlight: math.MaxInt, TimelineEvents: 100_000}
 )
 
 // ErrBudget means that a run costs more than its budget. The error that wraps it names the limit.
@@ -39,6 +44,7 @@ type Run struct {
 	World *sim.World
 	View  view.Run
 
+	end     consensus.Time // of the script
 	budget  Budget
 	ioBytes int // how many bytes the engines have read and written
 }
@@ -49,7 +55,7 @@ func Open(script *scenario.Script, budget Budget) (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Run{budget: budget}
+	r := &Run{end: script.End(), budget: budget}
 	c.Host = countingHost{sim.NewHost(&c), &r.ioBytes}
 	if r.World, err = sim.New(c); err != nil {
 		return nil, err
@@ -83,7 +89,7 @@ func (r *Run) AdvanceUntil(ctx context.Context, isDone func() bool) error {
 		if err := r.checkBudget(ctx); err != nil {
 			return err
 		}
-		if err := r.addEvents(r.World.Drain()); err != nil {
+		if err := r.AddEvents(r.World.Drain()); err != nil {
 			return err
 		}
 	}
@@ -136,9 +142,18 @@ func (r *Run) AdvanceTo(ctx context.Context, moment playback.NamedMoment) error 
 		return err
 	}
 	if moment.Event < 0 { // the moment is a time
+		if why := phrase.English(r.Cutoff(ctx, max(r.end, min(moment.T, scenario.RunMax)))); why != "" {
+			return &OptionsError{errors.New(strings.ToLower(why[:1]) + strings.TrimSuffix(why[1:], "."))}
+		}
 		return &OptionsError{fmt.Errorf("the run ends at %s", r.World.Now())}
 	}
 	return &OptionsError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), moment.Event)}
+}
+
+// Cutoff returns a phrase that says where and why the run has ended before end, or "". Finding a pace that fits takes further
+// runs, which only LocalBudget allows.
+func (r *Run) Cutoff(ctx context.Context, end consensus.Time) string {
+	return lab.ExplainCutoff(r.World, end, func() bool { return r.budget == LocalBudget && ctx.Err() == nil })
 }
 
 // CheckResponses checks the clients' responses so far, because the message flow shows the wrong ones. It returns the
@@ -148,8 +163,8 @@ func (r *Run) CheckResponses(ctx context.Context) error {
 	return r.checkBudget(ctx)
 }
 
-// addEvents adds events of the World to r.View, together with all texts that r.View lacks.
-func (r *Run) addEvents(firstEventIndex int, events []trace.Event) error {
+// AddEvents adds events of the World to r.View, together with all texts that r.View lacks.
+func (r *Run) AddEvents(firstEventIndex int, events []trace.Event) error {
 	firstText := len(r.View.Trace().Texts())
 	var texts []string
 	for i := firstText; i < r.World.TextCount(); i++ {

@@ -73,6 +73,7 @@ type Begin struct {
 	Epoch   uint32 `json:"epoch"`
 	Ballots uint32 `json:"ballots,omitempty"`
 	Script  string `json:"script"`
+	Cutoff  string `json:"cutoff,omitempty"` // where and why the run ends before its script, if it does
 }
 
 // End is the last line.

@@ -10,6 +10,8 @@ import (
 
 // Writer writes a journal line by line.
 type Writer struct {
+	Cutoff string // for the first line; see Begin
+
 	protocol   *spec.Protocol
 	formats    *[trace.KindCount]lineFormat
 	eventCount int
@@ -23,7 +25,7 @@ func NewWriter(p *spec.Protocol, textByNumber func(n uint32) string) *Writer {
 // Begin adds the first line to b, with the script of the run.
 func (w *Writer) Begin(b []byte, script string) []byte {
 	p := w.protocol
-	return append(appendJSON(b, Begin{"begin", Version, p.Name, p.Epoch, p.TermFormat.Base(), script}), '\n')
+	return append(appendJSON(b, Begin{"begin", Version, p.Name, p.Epoch, p.TermFormat.Base(), script, w.Cutoff}), '\n')
 }
 
 // Event adds the line of the next event to b.

@@ -32,22 +32,36 @@ func PrepareForPrint(s *view.Scene, w, wanted float64) (height float64) {
 	return math.Ceil(max(detailedHeight, frameHeight+printedLaneHeight*laneCount))
 }
 
-// headingOf returns the story's findings, and then the settings. A short range has a heading only if something went wrong.
-func headingOf(s *view.Scene) []string {
+// headingOf returns what the picture leaves out, the story's findings, and then the settings. A short range has a heading only
+// if something went wrong.
+func headingOf(s *view.Scene) (heading []string) {
 	run := s.Run
+	if s.Cutoff != "" {
+		heading = append(heading, run.Lang.Sentence(s.Cutoff))
+	}
+	isExcerpt := s.RunEnd > 0 && (s.TimelineStart > 0 || s.Cursor.T < s.RunEnd && s.Cutoff == "")
+	if isExcerpt {
+		heading = append(heading, run.Lang.Get("overview.excerpt",
+			"from", narrate.Moment(s.TimelineStart), "until", narrate.Moment(s.Cursor.T), "end", narrate.Moment(s.RunEnd)))
+	}
+
+	noRequests, noOutage := "overview.no-requests", "overview.no-outage"
+	if len(heading) > 0 {
+		noRequests, noOutage = "overview.part.no-requests", "overview.part.no-outage"
+	}
+
 	downtime := run.Downtime(s.TimelineStart, s.Cursor)
 	sentences := narrate.DescribeDowntime(run, s.Cursor, &downtime)
-
 	switch {
 	case len(sentences) > 0:
-	case !isOverview(s):
+	case !isOverview(s) && s.Cutoff == "":
 		return nil
 	case len(run.Index.Requests) == 0:
-		sentences = []string{run.Lang.Get("overview.no-requests")}
+		sentences = []string{run.Lang.Get(noRequests)}
 	default:
-		sentences = []string{run.Lang.Get("overview.no-outage")}
+		sentences = []string{run.Lang.Get(noOutage)}
 	}
-	return append(sentences, narrate.DescribeSetup(run))
+	return append(append(heading, sentences...), narrate.DescribeSetup(run))
 }
 
 // outageList names each outage, if the headline has only summed them up.
