@@ -19,6 +19,7 @@ import (
 
 //go:generate go tool vugugen -skip-go-mod -skip-main .
 //go:generate gofmt -w .
+//go:generate go run parley/internal/build/unindent
 
 // Templates cannot import packages, so they use these names.
 var (
