@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
+	"parley/internal/cputime"
 )
 
 // loaded is a cluster of five nodes whose clients are always busy.
@@ -57,7 +58,7 @@ func benchDelivered(b *testing.B, alg spec.Algorithm, clients int, checks bool) 
 	var before, after runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&before)
-	start := processorTime()
+	start := cputime.Seconds()
 	for i := range b.N {
 		s := loaded(clients)
 		s.Engine = alg.Protocol.Name
@@ -86,7 +87,7 @@ func benchDelivered(b *testing.B, alg spec.Algorithm, clients int, checks bool) 
 		}
 		virtual += w.Now()
 	}
-	spent := processorTime() - start
+	spent := cputime.Seconds() - start
 	runtime.ReadMemStats(&after)
 	b.ReportMetric(float64(delivered)/spent, "messages/cpu-s")
 	b.ReportMetric(float64(responses)/spent, "commands/cpu-s")
@@ -130,12 +131,12 @@ func benchSeek(b *testing.B, load int64) {
 	b.ResetTimer()
 	for range b.N {
 		for range 20 {
-			start := processorTime()
+			start := cputime.Seconds()
 			w := h.Seek(int(r.Below(int64(events))))
 			for id := consensus.NodeID(1); id <= 5; id++ {
 				w.Inspect(id)
 			}
-			took := (processorTime() - start) * 1000
+			took := (cputime.Seconds() - start) * 1000
 			sum += took
 			worst = max(worst, took)
 			n++

@@ -21,7 +21,7 @@ type group struct {
 var groups = []group{
 	{name: "tooling", pkgs: []string{
 		"cmd/...", "examples/...", "realsystems/...", "internal/build/...", "internal/e2e", "internal/archtest", "internal/scripttest", "internal/tier",
-		"internal/proptest", "internal/sourcetree", "consensus/sim/scenario/scenariotest", "consensus/sim/trace/tracetest",
+		"internal/cputime", "internal/proptest", "internal/sourcetree", "consensus/sim/scenario/scenariotest", "consensus/sim/trace/tracetest",
 		"consensus/catalog/catalogtest", "web/app/page/pagetest", "web/render/picture/scene/scenetest", "web/render/model/view/viewtest",
 	}, mayImport: "contract algorithms machines trace sim check results frame catalog lab room tab content display pictures render table app wasm server"},
 
