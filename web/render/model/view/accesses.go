@@ -43,10 +43,6 @@ type accessMessage struct {
 
 // add indexes event i, after registerIndex.add.
 func (x *accessIndex) add(run *Run, i int, e *trace.Event) {
-	if !run.traits.hasTimestamps {
-		return
-	}
-
 	n := run.headState.Node(e.Node)
 	registers := &run.Index.registers
 	x.isOpening = x.isOpening && ContinuesStep(run, i)

@@ -22,7 +22,9 @@ func (x *Index) addBeat(at, busyUntil consensus.Time) {
 		last.BusyUntil = busyUntil
 		return
 	}
-	x.lulls = appendLull(x.lulls, *last, at)
+	if lull, ok := lullBetween(*last, at); ok {
+		x.lulls.add(lull)
+	}
 	x.beats = append(x.beats, Beat{at, busyUntil})
 }
 
@@ -66,23 +68,32 @@ func (run *Run) BeatsAround(t consensus.Time) (last Beat, next consensus.Time, o
 // lullMargin is how long before a beat a lull ends. The heartbeat that causes the beat, if any, is sent in that time.
 const lullMargin = 20 * consensus.Millisecond
 
-// appendLull appends the quiet period between a beat and a later moment, if a Scale would shorten it.
-func appendLull(lulls []period, last Beat, next consensus.Time) []period {
-	if p := (period{last.BusyUntil, next - lullMargin}); p.to-p.from > quietWidth {
-		return append(lulls, p)
-	}
-	return lulls
+// lullBetween returns the quiet period between a beat and a later moment. ok is false if a Scale would not shorten it.
+func lullBetween(last Beat, next consensus.Time) (lull period, ok bool) {
+	lull = period{last.BusyUntil, next - lullMargin}
+	return lull, lull.to-lull.from > quietWidth
 }
 
 // NewStoryScale returns a scale that shortens the periods in which none of the runs has a beat, heartbeats or not. It
 // depends on nothing after seenUntil, and moves nothing before the last beat as seenUntil grows.
 func NewStoryScale(seenUntil consensus.Time, runs ...*Run) Scale {
-	common := []period{{0, seenUntil}}
-	for _, run := range runs {
-		last, _, _ := run.BeatsAround(seenUntil)
-		lulls := run.Index.lulls
-		n := sort.Search(len(lulls), func(i int) bool { return lulls[i].to > last.At })
-		common = commonPeriods(common, appendLull(lulls[:n:n], last, seenUntil), quietWidth)
+	common := quietPeriods(nil).scaleWith(period{0, seenUntil})
+	for i, run := range runs {
+		if own := run.storyScale(seenUntil); i == 0 {
+			common = own
+		} else {
+			common = commonScale(common, own, quietWidth)
+		}
 	}
-	return scaleOf(common)
+	return common
+}
+
+func (run *Run) storyScale(seenUntil consensus.Time) Scale {
+	last, _, _ := run.BeatsAround(seenUntil)
+	lulls := run.Index.lulls
+	lulls = lulls[:sort.Search(len(lulls), func(i int) bool { return lulls[i].to > last.At })]
+	if open, ok := lullBetween(last, seenUntil); ok {
+		return lulls.scaleWith(open)
+	}
+	return Scale{ended: lulls}
 }

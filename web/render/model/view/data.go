@@ -18,12 +18,18 @@ import (
 
 // version is the state of a machine after some writes. Versions are numbered; 0 is the initial state.
 type version struct {
-	command                         string // the last write
-	request                         requestID
-	hash                            uint32
-	parent, firstChild, nextSibling int32
-	depth                           int32
-	branchStart                     int32 // the oldest version from which only first children lead here
+	command string // the last write
+	origin
+	firstChild  int32
+	depth       int32
+	branchStart int32 // the oldest version from which only first children lead here
+}
+
+// origin identifies a version by its parent and its last write.
+type origin struct {
+	request requestID
+	hash    uint32
+	parent  int32
 }
 
 // unknownVersion is the version of a node that has a snapshot or a command whose contents are not in the trace.
@@ -51,7 +57,8 @@ const (
 
 // dataIndex is the part of Index that knows the nodes' data.
 type dataIndex struct {
-	versions       []version // nil if the run has no state machine that can be replayed
+	versions       []version        // nil if the run has no state machine that can be replayed
+	laterChildren  map[origin]int32 // all but first children; with registers, every write can be a child of version 0
 	histories      [consensus.NodesMax + 1]copyHistory
 	spacedMachines map[int32]consensus.Machine // by version, at every machineSpacing-th depth
 	recentMachines map[int32]consensus.Machine
@@ -70,6 +77,7 @@ func newDataIndex(run *Run) (x dataIndex) {
 	for _, typeOf := range builtin.Types {
 		if t := typeOf(); t.Info.Name == run.Machine.Name {
 			x.versions = []version{{}}
+			x.laterChildren = map[origin]int32{}
 			x.spacedMachines = map[int32]consensus.Machine{0: t.New()}
 			x.recentMachines = map[int32]consensus.Machine{}
 		}
@@ -144,12 +152,15 @@ func (x *dataIndex) child(run *Run, parent int32, c trace.Cell) int32 {
 	if parent == unknownVersion || c.Client == consensus.None {
 		return parent
 	}
-	request, p := requestID{c.Client, c.Seq}, &x.versions[parent]
-	for v := p.firstChild; v != 0; v = x.versions[v].nextSibling {
-		if x.versions[v].request == request && x.versions[v].hash == c.Hash {
-			return v
-		}
+
+	from, p := origin{requestID{c.Client, c.Seq}, c.Hash, parent}, &x.versions[parent]
+	if p.firstChild != 0 && x.versions[p.firstChild].origin == from {
+		return p.firstChild
 	}
+	if v := x.laterChildren[from]; v != 0 {
+		return v
+	}
+
 	command := run.CellCommand(c)
 	if _, isForSlot := run.Protocol.CutSlotCommand(command); isForSlot || run.Machine.IsRead(command) {
 		return parent
@@ -157,12 +168,14 @@ func (x *dataIndex) child(run *Run, parent int32, c trace.Cell) int32 {
 	if command == "" {
 		return unknownVersion
 	}
-	v, branchStart := int32(len(x.versions)), p.branchStart
-	if p.firstChild != 0 {
-		branchStart = v
+
+	v := int32(len(x.versions))
+	next := version{command: command, origin: from, depth: p.depth + 1, branchStart: p.branchStart}
+	if p.firstChild == 0 {
+		p.firstChild = v
+	} else {
+		x.laterChildren[from], next.branchStart = v, v
 	}
-	next := version{command, request, c.Hash, parent, 0, p.firstChild, p.depth + 1, branchStart}
-	p.firstChild = v
 	x.versions = append(x.versions, next)
 	return v
 }

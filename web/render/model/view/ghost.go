@@ -36,9 +36,6 @@ type servedRead struct {
 
 // add indexes event i, after Index.trackRequest and metricsIndex.add.
 func (x *ghostIndex) add(run *Run, i int, e *trace.Event) {
-	if x.lastReads == nil {
-		return
-	}
 	client := e.Node
 	if e.Kind == trace.Entry {
 		client = e.Peer

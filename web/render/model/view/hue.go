@@ -168,7 +168,7 @@ func (x *Index) rankBallot(run *Run, i int, e *trace.Event) {
 
 // trackBallotReuse gives a ballot a new hue if its proposer prepares it again after a restart.
 func (x *Index) trackBallotReuse(run *Run, e *trace.Event) {
-	if e.Kind != trace.Send || e.Flags&consensus.FlagReply != 0 {
+	if e.Flags&consensus.FlagReply != 0 {
 		return
 	}
 	uses := x.valueHues.ballots[e.Term]

@@ -20,8 +20,9 @@ func (x *Index) Mail(id consensus.NodeID) *Mail {
 	return &x.mail[id]
 }
 
+// trackMail indexes a Send or Deliver event.
 func (x *Index) trackMail(run *Run, i int, e *trace.Event) {
-	if e.Kind != trace.Send && e.Kind != trace.Deliver || !e.Node.IsNode() {
+	if !e.Node.IsNode() {
 		return
 	}
 	for int(e.Node) >= len(x.mail) {

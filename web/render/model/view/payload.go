@@ -40,16 +40,19 @@ type batch struct {
 // transfer is the state of a snapshot on its way, in bytes.
 type transfer struct{ offset, total, chunk uint32 }
 
+// trackStep begins a new step at event i, for which ContinuesStep is false, unless a broadcast goes on.
+func (c *payloadIndex) trackStep(run *Run, i int, e *trace.Event) {
+	// The send after an interception may not have arrived yet.
+	if continuesBroadcast := IsInterception(e.Kind) || e.Kind == trace.Send && ContinuesWholeStep(run, i); !continuesBroadcast {
+		c.stepStart, c.nextRule, c.batches = i, i, c.batches[:0]
+	}
+}
+
 // trackPayload records what the message of a Send event carries, and whether it is a heartbeat.
 func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 	c := &x.payload
-	if !IsInterception(e.Kind) && !ContinuesWholeStep(run, i) { // the send after an interception may not have arrived yet
-		c.stepStart, c.nextRule, c.batches = i, i, c.batches[:0]
-	}
-	c.trackProgress(run, e)
-
 	m := x.Message(e.ID)
-	if e.Kind != trace.Send || m == nil {
+	if m == nil {
 		return
 	}
 	m.inFlight = uint8(min(len(run.headState.Messages), 255))

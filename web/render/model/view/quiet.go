@@ -21,7 +21,7 @@ const (
 
 // quietIndex finds the quiet periods of a run: those without events and without messages in flight.
 type quietIndex struct {
-	periods        []period
+	periods        quietPeriods
 	lastEventAt    consensus.Time
 	isNetworkEmpty bool // no message is in flight after the latest event
 }
@@ -29,19 +29,42 @@ type quietIndex struct {
 // add indexes the next event. after is the state that includes the event.
 func (x *quietIndex) add(e *trace.Event, after *trace.State) {
 	if x.isNetworkEmpty && e.T-x.lastEventAt > quietThreshold {
-		x.periods = append(x.periods, period{x.lastEventAt, e.T})
+		x.periods.add(period{x.lastEventAt, e.T})
 	}
 	x.lastEventAt = e.T
 	x.isNetworkEmpty = len(after.Messages) == 0
 }
 
-// periodsUntil returns the quiet periods of the run, including one that has not ended at computedUntil.
-func (x *quietIndex) periodsUntil(computedUntil consensus.Time) []period {
-	if n := len(x.periods); x.isNetworkEmpty && computedUntil-x.lastEventAt > quietThreshold {
-		return append(x.periods[:n:n], period{x.lastEventAt, computedUntil})
+// scaleUntil returns the scale of the run's quiet periods, including one that has not ended at computedUntil.
+func (x *quietIndex) scaleUntil(computedUntil consensus.Time) Scale {
+	if x.isNetworkEmpty && computedUntil-x.lastEventAt > quietThreshold {
+		return x.periods.scaleWith(period{x.lastEventAt, computedUntil})
 	}
-	return x.periods
+	return Scale{ended: x.periods}
 }
+
+// quietPeriod is a period that a Scale shortens to quietWidth.
+type quietPeriod struct {
+	period
+	compressedFrom CompressedTime
+}
+
+// quietPeriods are in the order of time.
+type quietPeriods []quietPeriod
+
+// next returns p with the compressed time at which it begins, if it follows the periods of the list.
+func (l quietPeriods) next(p period) quietPeriod {
+	if len(l) == 0 {
+		return quietPeriod{p, p.from}
+	}
+	last := &l[len(l)-1]
+	return quietPeriod{p, last.compressedFrom + quietWidth + p.from - last.to}
+}
+
+func (l *quietPeriods) add(p period) { *l = append(*l, l.next(p)) }
+
+// scaleWith returns the scale of the periods and of a later one that may still grow.
+func (l quietPeriods) scaleWith(open period) Scale { return Scale{ended: l, open: l.next(open)} }
 
 // CompressedTime is a time since the start of a run, with the quiet periods shortened.
 type CompressedTime = consensus.Time
@@ -49,62 +72,70 @@ type CompressedTime = consensus.Time
 // Scale maps the moments of a run to compressed times, so that an idle minute does not squeeze the events before it on
 // the scrubber. The zero value maps each moment to itself.
 type Scale struct {
-	quietPeriods     []period
-	compressedStarts []CompressedTime // where each quiet period begins
+	// The page asks for a scale in every frame, and a long run has tens of thousands of quiet periods. So those that have
+	// ended are shared with the index, and only the last one is separate.
+	ended quietPeriods
+	open  quietPeriod // zero if there is none
 }
 
 // NewScale returns the common scale of runs that are computed up to a moment. A period is shortened only if it is quiet
 // in all of them.
 func NewScale(computedUntil consensus.Time, first *Run, others ...*Run) Scale {
-	periods := first.Index.quiet.periodsUntil(computedUntil)
+	s := first.Index.quiet.scaleUntil(computedUntil)
 	for _, run := range others {
-		periods = commonPeriods(periods, run.Index.quiet.periodsUntil(computedUntil), quietThreshold)
-	}
-	return scaleOf(periods)
-}
-
-// scaleOf returns the scale that shortens each period to quietWidth.
-func scaleOf(periods []period) Scale {
-	s := Scale{quietPeriods: periods}
-	var shortenedBy consensus.Time
-	for _, p := range s.quietPeriods {
-		s.compressedStarts = append(s.compressedStarts, p.from-shortenedBy)
-		shortenedBy += p.to - p.from - quietWidth
+		s = commonScale(s, run.Index.quiet.scaleUntil(computedUntil), quietThreshold)
 	}
 	return s
 }
 
-// commonPeriods returns the overlaps of two lists that are longer than threshold. Both lists are sorted by time.
-func commonPeriods(a, b []period, threshold consensus.Duration) (both []period) {
-	for len(a) > 0 && len(b) > 0 {
-		if p := (period{max(a[0].from, b[0].from), min(a[0].to, b[0].to)}); p.to-p.from > threshold {
-			both = append(both, p)
+// commonScale returns the scale that shortens the overlaps of two scales' quiet periods, if they are longer than threshold.
+func commonScale(a, b Scale, threshold consensus.Duration) (both Scale) {
+	for i, k := 0, 0; i < a.count() && k < b.count(); {
+		p, q := a.at(i), b.at(k)
+		if overlap := (period{max(p.from, q.from), min(p.to, q.to)}); overlap.to-overlap.from > threshold {
+			both.ended.add(overlap)
 		}
-		if a[0].to < b[0].to {
-			a = a[1:]
+		if p.to < q.to {
+			i++
 		} else {
-			b = b[1:]
+			k++
 		}
 	}
 	return both
 }
 
+// count returns the number of quiet periods.
+func (s *Scale) count() int {
+	if s.open.to > 0 {
+		return len(s.ended) + 1
+	}
+	return len(s.ended)
+}
+
+// at returns quiet period i.
+func (s *Scale) at(i int) *quietPeriod {
+	if i < len(s.ended) {
+		return &s.ended[i]
+	}
+	return &s.open
+}
+
 // periodAt returns the index of the last quiet period that begins at a moment or before it, -1 if there is none.
 func (s *Scale) periodAt(t consensus.Time) int {
-	return sort.Search(len(s.quietPeriods), func(i int) bool { return s.quietPeriods[i].from > t }) - 1
+	return sort.Search(s.count(), func(i int) bool { return s.at(i).from > t }) - 1
 }
 
 // IsQuiet reports whether a moment is in a quiet period.
 func (s *Scale) IsQuiet(t consensus.Time) bool {
 	i := s.periodAt(t)
-	return i >= 0 && t < s.quietPeriods[i].to
+	return i >= 0 && t < s.at(i).to
 }
 
 // QuietPeriods yields the start and end of each quiet period, clipped to a time range.
 func (s *Scale) QuietPeriods(from, to consensus.Time) iter.Seq2[consensus.Time, consensus.Time] {
 	return func(yield func(from, to consensus.Time) bool) {
-		for _, p := range s.quietPeriods[max(0, s.periodAt(from)):] {
-			if p.from >= to || p.to > from && !yield(max(p.from, from), min(p.to, to)) {
+		for i := max(0, s.periodAt(from)); i < s.count(); i++ {
+			if p := s.at(i); p.from >= to || p.to > from && !yield(max(p.from, from), min(p.to, to)) {
 				return
 			}
 		}
@@ -117,22 +148,22 @@ func (s *Scale) Compress(t consensus.Time) CompressedTime {
 	if i < 0 {
 		return t
 	}
-	p := s.quietPeriods[i]
+	p := s.at(i)
 	if t >= p.to {
-		return s.compressedStarts[i] + quietWidth + t - p.to
+		return p.compressedFrom + quietWidth + t - p.to
 	}
-	return s.compressedStarts[i] + consensus.Time(float64(t-p.from)/float64(p.to-p.from)*float64(quietWidth))
+	return p.compressedFrom + consensus.Time(float64(t-p.from)/float64(p.to-p.from)*float64(quietWidth))
 }
 
 // Expand returns the moment at a compressed time. It is the inverse of Compress.
 func (s *Scale) Expand(compressed CompressedTime) consensus.Time {
-	i := sort.Search(len(s.compressedStarts), func(i int) bool { return s.compressedStarts[i] > compressed }) - 1
+	i := sort.Search(s.count(), func(i int) bool { return s.at(i).compressedFrom > compressed }) - 1
 	if i < 0 {
 		return compressed
 	}
 
-	p := s.quietPeriods[i]
-	offset := compressed - s.compressedStarts[i]
+	p := s.at(i)
+	offset := compressed - p.compressedFrom
 	if offset >= quietWidth {
 		return p.to + offset - quietWidth
 	}

@@ -185,7 +185,9 @@ func (run *Run) appendEvent(e *trace.Event) {
 // applyEvent passes event i to the presenter, headState and the index.
 func (run *Run) applyEvent(i int, e *trace.Event) {
 	run.Presenter.Observe(run, i, e)
-	run.Index.trackDiscard(run, i, e)
+	if e.Kind == trace.Truncate {
+		run.Index.trackDiscard(run, i, e)
+	}
 	run.headState.Apply(e)
 	run.Index.add(run, i, e)
 }
@@ -267,8 +269,12 @@ func (run *Run) State(n int) *trace.State {
 
 	checkpoint := min(n/run.checkpointSpacing, len(run.checkpoints)-1)
 	if run.cachedEventCount > n || run.cachedEventCount < checkpoint*run.checkpointSpacing {
-		run.cachedState.Restore(run.checkpoints[checkpoint])
-		run.cachedEventCount = checkpoint * run.checkpointSpacing
+		from, eventCount := run.checkpoints[checkpoint], checkpoint*run.checkpointSpacing
+		if n == run.Len() { // the page often shows the end of a run that is still arriving
+			from, eventCount = run.headState, n
+		}
+		run.cachedState.Restore(from)
+		run.cachedEventCount = eventCount
 	}
 	for run.cachedEventCount < n {
 		run.cachedState.Apply(run.Event(run.cachedEventCount))

@@ -9,9 +9,16 @@ import (
 
 func TestOnlyTimeThatIsQuietInBothRunsIsShortened(t *testing.T) {
 	const s = consensus.Second
-	one, other := []period{{0, 5 * s}, {7 * s, 9 * s}}, []period{{s, 2 * s}, {4 * s, 7*s + quietThreshold}, {8 * s, 20 * s}}
-	want := []period{{s, 2 * s}, {4 * s, 5 * s}, {8 * s, 9 * s}}
-	if got, back := commonPeriods(one, other, quietThreshold), commonPeriods(other, one, quietThreshold); !slices.Equal(got, want) || !slices.Equal(back, want) {
+	listOf := func(periods ...period) (list quietPeriods) {
+		for _, p := range periods {
+			list.add(p)
+		}
+		return list
+	}
+	one := Scale{ended: listOf(period{0, 5 * s}, period{7 * s, 9 * s})}
+	other := listOf(period{s, 2 * s}, period{4 * s, 7*s + quietThreshold}).scaleWith(period{8 * s, 20 * s})
+	want := listOf(period{s, 2 * s}, period{4 * s, 5 * s}, period{8 * s, 9 * s})
+	if got, back := commonScale(one, other, quietThreshold).ended, commonScale(other, one, quietThreshold).ended; !slices.Equal(got, want) || !slices.Equal(back, want) {
 		t.Errorf("the periods are %v and %v, want %v", got, back, want)
 	}
 }
@@ -19,7 +26,7 @@ func TestOnlyTimeThatIsQuietInBothRunsIsShortened(t *testing.T) {
 func TestPlacesOnAShortenedScrubber(t *testing.T) {
 	const s = consensus.Second
 	run := new(Run)
-	run.Index.quiet = quietIndex{periods: []period{{s, 3 * s}}, lastEventAt: 4 * s, isNetworkEmpty: true}
+	run.Index.quiet = quietIndex{periods: quietPeriods{{period{s, 3 * s}, s}}, lastEventAt: 4 * s, isNetworkEmpty: true}
 	scale := NewScale(6*s, run)
 	for moment, place := range map[consensus.Time]consensus.Time{s: s, 2 * s: s + quietWidth/2, 3 * s: s + quietWidth, 4 * s: 2*s + quietWidth, 6 * s: 2*s + 2*quietWidth} {
 		if scale.Compress(moment) != place || scale.Expand(place) != moment {

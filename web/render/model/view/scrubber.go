@@ -133,7 +133,8 @@ func (run *Run) Scrubber(width int, scale Scale, compressedEnd CompressedTime) S
 	if run.headState == nil || s.Width == 0 || s.CompressedEnd == 0 {
 		return s
 	}
-	for _, period := range scale.quietPeriods {
+	for i := range scale.count() {
+		period := scale.at(i)
 		s.QuietXs = append(s.QuietXs, s.X(period.from+(period.to-period.from)/2))
 	}
 	s.QuietXs = slices.Compact(s.QuietXs)

@@ -7,6 +7,9 @@ func IsEffect(k trace.Kind) bool {
 	return k.IsNote() || k == trace.TimerSet || k == trace.TimerCancel || k == trace.Send
 }
 
+// mayContinueStep reports whether events of a kind can be in the same step as the event before them.
+func mayContinueStep(k trace.Kind) bool { return IsEffect(k) || k.IsReport() }
+
 // ContinuesStep reports whether event i exists, and is in the same step as the event before it. A step consists of the
 // effects of one input at one node, and the reports of the checks, which directly follow the effect that causes them.
 func ContinuesStep(run *Run, i int) bool {

@@ -46,23 +46,28 @@ type SynopsisLine struct {
 // block collects the events of one step of one node: notes, timers that it set, messages that it
 // sent. A report of the checks divides a step into two blocks, so that the lines stay in the order of the trace.
 type block struct {
+	blockSummary
+	pendingEvents []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
+	sendNumbers   []uint32
+}
+
+// blockSummary is the part of a block without pointers, which is cheap to reset.
+type blockSummary struct {
 	at             consensus.Time
 	followsBoot    bool // this is the node's first step after a Boot
 	hasChanges     bool // the state changed, or the step has a notable rule or message
 	hasNotableRule bool
 	onlyFlushes    bool // its only change of state is a flush
 	hasEntries     bool
-	class          Class    // the class of the most important change
-	pendingEvents  []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
-	fallbackEvent  uint32   // 1 + the index of the event that gets a line if no rule fired; 0: none
-	sendNumbers    []uint32
+	class          Class  // the class of the most important change
+	fallbackEvent  uint32 // 1 + the index of the event that gets a line if no rule fired; 0: none
 
 	previewLines int // how many lines at the end of the synopsis come from previewBlock
 }
 
 // addToSynopsis adds a line for event i to the synopsis, unless the event is routine. Most events of a block get their
 // lines only when the block is closed.
-func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event) {
+func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event, continuesStep bool) {
 	b := &x.block
 	x.removePreview()
 
@@ -87,7 +92,7 @@ func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event) {
 		return
 	}
 
-	if !ContinuesStep(run, i) || run.Event(i-1).Kind.IsReport() {
+	if !continuesStep || run.Event(i-1).Kind.IsReport() {
 		x.closeBlock(run)
 		b.at, b.followsBoot = e.T, isFirstAfterBoot(run, i)
 	}
@@ -179,14 +184,16 @@ func (b *block) recordChange(c Class) {
 // closeBlock ends the block. Whether its rules belong to the synopsis depends on all of its events.
 func (x *Index) closeBlock(run *Run) {
 	b := &x.block
-	x.addBlockLines(run)
+	if isEmpty := !b.hasChanges && len(b.sendNumbers) == 0; !isEmpty && x.addBlockLines(run) {
+		x.addBlockBeat(run)
+	}
 	if b.hasChanges {
-		if !x.onlyRepeatsAttempts(run) {
-			x.addBlockBeat(run)
-		}
 		x.recordAttempts(run)
 	}
-	*b = block{pendingEvents: b.pendingEvents[:0], sendNumbers: b.sendNumbers[:0]}
+
+	b.blockSummary = blockSummary{}
+	b.pendingEvents = b.pendingEvents[:0]
+	b.sendNumbers = b.sendNumbers[:0]
 }
 
 // previewBlock adds the lines of the open block at the end of the trace, because that block may never be closed.
@@ -205,16 +212,16 @@ func (x *Index) removePreview() {
 
 // addBlockLines adds the lines of the block to the synopsis if the block is notable. Otherwise it marks the block's
 // messages as routine.
-func (x *Index) addBlockLines(run *Run) {
+func (x *Index) addBlockLines(run *Run) (isNotable bool) {
 	b := &x.block
-	isNotable := b.hasChanges && !x.onlyRepeatsAttempts(run)
+	isNotable = b.hasChanges && !x.onlyRepeatsAttempts(run)
 	for _, id := range b.sendNumbers {
 		if m := x.Message(id); m != nil {
 			m.isRoutine = !isNotable
 		}
 	}
 	if !isNotable {
-		return
+		return false
 	}
 	class := max(b.class, ClassRule)
 	for _, i := range b.pendingEvents {
@@ -231,6 +238,7 @@ func (x *Index) addBlockLines(run *Run) {
 	if needsFallback && !run.HasPlugin() {
 		x.addLine(run, int(b.fallbackEvent)-1, class)
 	}
+	return true
 }
 
 // isRoutineRule reports whether the outcome of a rule is routine.
