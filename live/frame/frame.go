@@ -151,7 +151,7 @@ type (
 		Algorithm    string
 		Machine      string
 		FromStart    bool
-		ClientEvents []linearizability.Event
+		ClientEvents linearizability.EventList
 	}
 	// CheckScript asks whether OpenLink would accept a link, a script or a recording. The open run stays open.
 	CheckScript struct {

@@ -15,17 +15,24 @@ var ErrEvent = errors.New("not an event: unknown kind or wrong length")
 
 // Append adds the encoding of e to b: EventSize bytes, little-endian.
 func (e *Event) Append(b []byte) []byte {
+	b = append(b, make([]byte, EventSize)...)
+	e.Encode((*[EventSize]byte)(b[len(b)-EventSize:]))
+	return b
+}
+
+// Encode is like Append, but writes to a given place, which is faster.
+func (e *Event) Encode(b *[EventSize]byte) {
 	le := binary.LittleEndian
-	b = le.AppendUint64(b, uint64(e.T))
-	b = le.AppendUint32(b, uint32(e.Term))
-	b = le.AppendUint32(b, e.ID)
-	b = le.AppendUint32(b, e.A)
-	b = le.AppendUint32(b, e.B)
-	b = le.AppendUint32(b, e.C)
-	b = le.AppendUint32(b, e.D)
-	b = append(b, byte(e.Kind), byte(e.Node), byte(e.Peer), e.Sub)
-	b = le.AppendUint16(b, uint16(e.Rule))
-	return append(b, byte(e.Flags), 0)
+	le.PutUint64(b[0:], uint64(e.T))
+	le.PutUint32(b[8:], uint32(e.Term))
+	le.PutUint32(b[12:], e.ID)
+	le.PutUint32(b[16:], e.A)
+	le.PutUint32(b[20:], e.B)
+	le.PutUint32(b[24:], e.C)
+	le.PutUint32(b[28:], e.D)
+	b[32], b[33], b[34], b[35] = byte(e.Kind), byte(e.Node), byte(e.Peer), e.Sub
+	le.PutUint16(b[36:], uint16(e.Rule))
+	b[38], b[39] = byte(e.Flags), 0
 }
 
 // Decode reads the event at the beginning of b. It returns ErrEvent for an unknown kind, a time

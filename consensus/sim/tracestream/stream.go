@@ -76,18 +76,19 @@ type EventList []trace.Event
 func (l *EventList) Code(c *wire.Coder) {
 	n := c.Length(len(*l), EventsMax, trace.EventSize)
 	if !c.Reading {
-		c.Out = slices.Grow(c.Out, n*trace.EventSize)
+		start, size := len(c.Out), len(*l)*trace.EventSize
+		c.Out = slices.Grow(c.Out, size)[:start+size]
 		for i := range *l {
-			c.Out = (*l)[i].Append(c.Out)
+			(*l)[i].Encode((*[trace.EventSize]byte)(c.Out[start+i*trace.EventSize:]))
 		}
 		return
 	}
 	*l = slices.Grow(*l, n)[:n]
 	for i := range *l {
-		if (*l)[i].Decode(c.In) != nil {
+		if (*l)[i].Decode(c.In[i*trace.EventSize:]) != nil {
 			c.Fail("an event is malformed")
 			return
 		}
-		c.In = c.In[trace.EventSize:]
 	}
+	c.In = c.In[n*trace.EventSize:]
 }

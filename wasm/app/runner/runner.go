@@ -33,7 +33,8 @@ const (
 
 // Runner has one run and answers frames about it. It is not safe for concurrent use.
 type Runner struct {
-	post func([]byte)
+	post   func([]byte)
+	buffer []byte // of the last frame; a new one for each would be as much garbage as the whole trace
 
 	run            *run         // nil: none is open
 	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
@@ -42,7 +43,7 @@ type Runner struct {
 	sentEvents, sentTexts int // how many events and texts the page has received
 }
 
-// New returns a Runner without a run. It sends frames with post.
+// New returns a Runner without a run. It sends frames with post, which must not keep the bytes.
 func New(post func([]byte)) *Runner { return &Runner{post: post} }
 
 // Ready reports to the page that the worker has started, and which algorithms and machines it has.
@@ -248,4 +249,7 @@ func headState(w *sim.World) tracestream.HeadState {
 // Refusal returns the answer to a command that has failed.
 func Refusal(err error) frame.Refused { return frame.Refused{Why: phrase.Of(err)} }
 
-func (r *Runner) send(request uint32, f frame.Frame) { r.post(frame.Append(nil, request, f)) }
+func (r *Runner) send(request uint32, f frame.Frame) {
+	r.buffer = frame.Append(r.buffer[:0], request, f)
+	r.post(r.buffer)
+}
