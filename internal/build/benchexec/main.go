@@ -34,7 +34,7 @@ func rewriteInPlace(file string) error {
 	if err != nil {
 		return err
 	}
-	for _, rewrite := range []func([]byte) ([]byte, error){wasm.WithDirectJumps, wasm.WithUniformCalls, wasm.WithSharedAddresses} {
+	for _, rewrite := range []func([]byte) ([]byte, error){wasm.WithDirectJumps, wasm.WithUniformCalls, wasm.WithSharedAddresses, wasm.WithCountingTables} {
 		if program, err = rewrite(program); err != nil {
 			return err
 		}

@@ -28,7 +28,7 @@ type Program struct {
 // Build compiles a program and returns the module. The output of go build stays in cacheFolder, so that an unchanged
 // program is not linked again.
 //
-// Four steps then rewrite the module. If a step does not recognize the compiler's output, Build logs the error and skips
+// Five steps then rewrite the module. If a step does not recognize the compiler's output, Build logs the error and skips
 // the step. It also skips the first step with a release of Go that is not in testedReleases, unless the environment
 // variable TRIM is set. If PLAIN is set, Build skips all steps.
 func (p Program) Build(cacheFolder string) ([]byte, error) {
@@ -63,6 +63,7 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 		unlessRare("direct jumps", WithDirectJumps),
 		unlessRare("uniform calls", WithUniformCalls),
 		unlessRare("shared addresses", WithSharedAddresses),
+		unlessRare("counting tables", WithCountingTables),
 	} {
 		if smaller, err := step(module); err != nil {
 			log.Printf("%s is larger than it could be: %v", p.Package, err)

@@ -250,7 +250,7 @@ func TestExtendedRewrites(t *testing.T) {
 		rewrite func([]byte) ([]byte, error)
 		check   func(after string) bool
 	}{
-		"Direct":  {WithDirectJumps, func(after string) bool { return after == before }},
+		"Jumps":   {withBothJumpRewrites, func(after string) bool { return after == before }},
 		"Uniform": {withBothCallRewrites, func(after string) bool { return after == before }},
 		"Tables":  {withTrimmedTables, func(after string) bool { return sameButLines(before, after) }},
 	} {
