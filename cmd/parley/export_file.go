@@ -2,11 +2,16 @@ package main
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"parley/server/picture/export"
 )
 
 // formatsByExtension has the format that each extension of -o selects.
@@ -41,16 +46,41 @@ func (o *exportOptions) chooseFormat(isGiven bool) error {
 
 // writeResult writes an export to the file of -o, or else to standard output. A single file has no marker that could tell
 // whether its user has edited it, so replacing it takes -replace.
-func (o *exportOptions) writeResult(c *invocation, content []byte) error {
+func (o *exportOptions) writeResult(c *invocation, content export.File) error {
 	if o.outFile == "" {
-		_, err := c.stdout.Write(content)
-		return err
+		return writeParts(c.stdout, content)
 	}
 
-	if info, err := os.Stat(o.outFile); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !o.replace {
-		if old, _ := os.ReadFile(o.outFile); !bytes.Equal(old, content) {
-			return wrongInput(fmt.Errorf("%s exists, so nothing was written; pass -replace to replace it, or choose another name", o.outFile))
+	info, err := os.Stat(o.outFile)
+	if err == nil && info.Mode().IsRegular() && info.Size() > 0 && !o.replace && !hasContent(o.outFile, content) {
+		return wrongInput(fmt.Errorf("%s exists, so nothing was written; pass -replace to replace it, or choose another name", o.outFile))
+	}
+
+	file, err := os.OpenFile(o.outFile, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
+	if err != nil {
+		return err
+	}
+	return cmp.Or(writeParts(file, content), file.Close())
+}
+
+func writeParts(out io.Writer, content export.File) error {
+	for part := range content {
+		if _, err := out.Write(part); err != nil {
+			return err
 		}
 	}
-	return os.WriteFile(o.outFile, content, 0o644)
+	return nil
+}
+
+// hasContent reports whether a file can be read and equals content. It compares hashes, so that neither has to fit in memory.
+func hasContent(name string, content export.File) bool {
+	file, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+
+	old, wanted := sha256.New(), sha256.New()
+	_, err = io.Copy(old, file)
+	return err == nil && writeParts(wanted, content) == nil && bytes.Equal(old.Sum(nil), wanted.Sum(nil))
 }

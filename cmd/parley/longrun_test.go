@@ -90,7 +90,16 @@ func TestWhatNeedsTheRestOfARunIsRefusedWithAPace(t *testing.T) {
 	for _, command := range []string{"run -format link", "export -view timeline -t 10s -until 11s", "export -t 10s"} {
 		parley(lateOutage, append(strings.Fields(command), "-")...).mustMatch(t, statusUsage, `he run ends at .* with “pace \d+/s”`)
 	}
-	parley(lateOutage, "export", "-format", "mermaid", "-t", "1s", "-").mustMatch(t, statusOK, `warning: .* The run ends at .* with “pace \d+/s”`)
+}
+
+func TestAnExportThatEndsEarlySaysSoInItsFile(t *testing.T) {
+	sim.ShrinkEventLimit(t, 10_000)
+	for _, format := range []string{"mermaid", "json"} {
+		r := parley(lateOutage, "export", "-format", format, "-")
+		if r.status != statusOK || !namedPace.MatchString(r.stderr) || !strings.Contains(r.stdout[:600], "The run ends at") {
+			t.Errorf("%s: status %d, %s%.600s", format, r.status, r.stderr, r.stdout)
+		}
+	}
 }
 
 func TestExtendedAnOutageAfterAMillionEvents(t *testing.T) {

@@ -47,7 +47,7 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 		{Options{Format: "mermaid", From: "100ms", Until: "100ms"}, "N1: crashes", "N2: crashes"},
 		{Options{Format: "svg", Height: 1}, "pixels, not 1", "<svg"},
 	} {
-		file, err := Make(t.Context(), &script, consensus.Second, c.options)
+		file, err := makeBytes(t, &script, consensus.Second, c.options)
 		got := string(file)
 		if err != nil {
 			got = err.Error()
@@ -71,7 +71,7 @@ func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
 		{Format: "svg", Width: 300, From: "50ms"}, {Format: "svg", Width: 300, From: "150ms"}, {Format: "svg", Width: 300, From: "150ms", View: "logs"},
 		{Format: "png", Width: 300, Height: 300, Theme: "light"}, {Format: "png", Width: 300, Height: 300, Theme: "dark"},
 	} {
-		picture, err := Make(t.Context(), &script, consensus.Second, o)
+		picture, err := makeBytes(t, &script, consensus.Second, o)
 		if other, twice := seen[string(picture)]; err != nil || twice {
 			t.Errorf("%+v gives the same picture as %+v, or %v", o, other, err)
 		}
@@ -87,7 +87,7 @@ func TestTiersAreDrawnAsRowsByDefault(t *testing.T) {
 	for _, o := range []Options{{Format: "svg"}, {Format: "svg", Width: 500}, {Format: "png", Captions: true, Width: 320, Height: 240}} {
 		files := map[string]string{}
 		for _, o.View = range []string{"", "rows", "ring"} {
-			file, err := Make(t.Context(), &script, consensus.Second, o)
+			file, err := makeBytes(t, &script, consensus.Second, o)
 			if files[o.View] = string(file); err != nil {
 				t.Fatal(err)
 			}
@@ -105,7 +105,7 @@ func TestSlideTimelineShowsThePast(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := Options{Format: "png", Captions: true, View: "timeline", From: "m1", Width: 320, Height: 240}
-		file, err := Make(t.Context(), &script, 100*consensus.Millisecond, o)
+		file, err := makeBytes(t, &script, 100*consensus.Millisecond, o)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -142,7 +142,7 @@ func TestEveryStillOfTheFlowShowsTheSameRange(t *testing.T) {
 			}
 		}
 		for _, width := range []int{0, 640} {
-			check(Make(t.Context(), &script, 6*ms, Options{Format: "svg", View: "flow", From: c.from, Until: c.until, Width: width}))
+			check(makeBytes(t, &script, 6*ms, Options{Format: "svg", View: "flow", From: c.from, Until: c.until, Width: width}))
 			options := poster.Options{View: "flow", Moment: c.from, Until: c.until, RunEnd: 6 * ms, Width: width}
 			if width > 0 { // the poster of a figure is its last frame
 				want = c.figure
@@ -158,7 +158,7 @@ func TestRoundsTakeThePlaceOfMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	for detail, want := range map[string]bool{"": true, "messages": true, "rounds": false} {
-		svg, err := Make(t.Context(), &script, consensus.Second, Options{Format: "svg", View: "flow", Detail: detail})
+		svg, err := makeBytes(t, &script, consensus.Second, Options{Format: "svg", View: "flow", Detail: detail})
 		if got := strings.Contains(string(svg), ">vote?<"); err != nil || got != want {
 			t.Errorf("detail %q shows the request for votes: %t, %v", detail, got, err)
 		}
@@ -176,15 +176,27 @@ func TestATimelineWithHundredsOfFaultsLosesNoLabel(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	svg, err := Make(t.Context(), &script, 17*consensus.Second, Options{Format: "svg", View: "timeline"})
+	svg, err := makeBytes(t, &script, 17*consensus.Second, Options{Format: "svg", View: "timeline"})
 	for i := range faultCount {
 		if label := fmt.Sprintf("Disk write = %d ms", 11+i); !strings.Contains(string(svg), label) {
 			t.Fatalf("the SVG lacks %q: %v", label, err)
 		}
 	}
 
-	_, err = Make(t.Context(), &script, 17*consensus.Second, Options{Format: "png", View: "timeline"})
+	_, err = makeBytes(t, &script, 17*consensus.Second, Options{Format: "png", View: "timeline"})
 	if message := fmt.Sprint(err); !strings.Contains(message, "SVG") || !strings.Contains(message, "-until") {
 		t.Errorf("a PNG that cannot hold the labels gives: %v", err)
 	}
+}
+
+// makeBytes returns all parts of the file that Make returns.
+func makeBytes(t *testing.T, script *scenario.Script, end consensus.Time, o Options) (all []byte, err error) {
+	file, err := Make(t.Context(), script, end, o)
+	if err != nil {
+		return nil, err
+	}
+	for part := range file {
+		all = append(all, part...)
+	}
+	return all, nil
 }

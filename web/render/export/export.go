@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
+	"parley/internal/phrase"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene"
@@ -21,10 +22,11 @@ import (
 // Range is a time range of a run, including both ends.
 type Range struct{ From, Until consensus.Time }
 
-// Annotations holds an author's title and captions for a run.
+// Annotations holds what a file says about its run besides the events.
 type Annotations struct {
 	Title   string
 	Markers []scenario.Marker // in the order of time
+	Cutoff  string            // a phrase, if a limit has ended the run within the range; see package cutoff
 }
 
 // File describes a file to export.
@@ -35,14 +37,14 @@ type File struct {
 	Size        Size
 	Scheme      display.Scheme
 	Script      string      // for a journal
-	Annotations Annotations // for Mermaid and the animation
+	Annotations Annotations // for Mermaid, the animation and a journal
 }
 
 // Encode returns the contents of the file. The error is a sentence without a full stop.
 func (f *File) Encode() ([]byte, error) {
 	switch {
 	case f.Kind == "json":
-		return Journal(f.Scene.Run, f.Script, f.Range.Until), nil
+		return f.journal(), nil
 	case f.Kind == "mermaid":
 		return Mermaid(f.Scene.Run, f.Range, f.Annotations), nil
 	case f.Kind == "moving":
@@ -53,20 +55,38 @@ func (f *File) Encode() ([]byte, error) {
 	return nil, errors.New("unknown file type")
 }
 
-// Journal returns the journal of the run up to a moment. script is the text of the recording. The
-// last line has the digest of the journal, and counts the violations, so the responses must have been checked.
-func Journal(run *view.Run, script string, until consensus.Time) []byte {
+// journal returns all of JournalParts.
+func (f *File) journal() (all []byte) {
+	for part := range f.JournalParts {
+		all = append(all, part...)
+	}
+	return all
+}
+
+// JournalParts yields the journal of the run piece by piece, because that of a long run has half a gigabyte. Each part is
+// valid until the next. The last line has the digest, and counts the violations, so the responses must have been checked.
+func (f *File) JournalParts(yield func([]byte) bool) {
+	const partSize = 64 << 10
+	run, until := f.Scene.Run, f.Range.Until
 	eventCount := run.CountEventsUntil(until)
 	w := journal.NewWriter(run.Protocol, run.Text)
-	b := w.Begin(nil, script)
+	w.Cutoff = phrase.English(f.Annotations.Cutoff)
+	b := w.Begin(nil, f.Script)
+
 	var digest trace.Digest
 	for i := range eventCount {
 		e := run.Event(i)
 		digest = digest.Add(e)
-		b = w.Event(b, e)
+		if b = w.Event(b, e); len(b) >= partSize {
+			if !yield(b) {
+				return
+			}
+			b = b[:0]
+		}
 	}
+
 	v := run.Verdict(view.Cursor{T: until, Events: eventCount})
-	return w.End(b, journal.End{Time: until, Violations: v.CountViolations(), Digest: digest.String()})
+	yield(w.End(b, journal.End{Time: until, Violations: v.CountViolations(), Digest: digest.String()}))
 }
 
 // oneLine replaces line breaks and other control characters with spaces.

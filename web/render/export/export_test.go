@@ -147,7 +147,9 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 	run, _, w, s := run(t, faultyRun, 500*ms)
 	known := func(string) *spec.Protocol { return w.Protocol() }
 	for _, until := range []consensus.Time{0, 123 * ms, 500 * ms} {
-		j, err := journal.Read(bytes.NewReader(export.Journal(run, s.String(), until)), known)
+		file := export.File{Kind: "json", Scene: view.Scene{Run: run}, Script: s.String(), Range: export.Range{Until: until}}
+		encoded, _ := file.Encode()
+		j, err := journal.Read(bytes.NewReader(encoded), known)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -27,6 +27,9 @@ func Mermaid(run *view.Run, r Range, annotations Annotations) []byte {
 	nodeCount := run.NodesAfter(run.CountEventsUntil(r.Until))
 	m := mermaidWriter{run: run, allNodes: nodeSpan(nodeCount)}
 	m.writeHeader(title, nodeCount, statements)
+	if annotations.Cutoff != "" {
+		m.writeNoteOver(m.allNodes, run.Lang.Sentence(annotations.Cutoff))
+	}
 	if !isWhole {
 		m.writeNoteOver(m.allNodes, run.Lang.Get("export.omitted", "range", Range{r.From, statements[0].At}.String()))
 		r.From = statements[0].At
