@@ -15,6 +15,7 @@ import (
 )
 
 func main() {
+	limitGarbage()
 	if os.Args[1] == "engine" {
 		runEngine()
 	} else {

@@ -59,8 +59,8 @@ export async function run(program) {
     performance.mark("run");
     // A garbage collection yields to the browser's timers between its pieces. With Go's default, which collects when
     // the heap has doubled, collections held the page up for 20 to 30 ms, five times while it loaded and sometimes in
-    // the middle of a jump. So the page collects only when there is five times as much as is alive, and sooner near
-    // 512 MiB.
+    // the middle of a jump. So the page collects only when there is five times as much as is alive, and sooner when its
+    // heap is large (see wasm/app/garbage.go) or near 512 MiB.
     const {ended} = await startInstance(program, "page", {GOGC: "400", GOMEMLIMIT: "512MiB"});
     ended.then(
         () => fail("stopped", "the program ended"),
