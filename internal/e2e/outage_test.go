@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/base64"
 	"image/png"
+	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"parley/internal/tier"
@@ -46,4 +48,37 @@ func TestExtendedADroppedOutageLeadsToItsPictureAndItsCure(t *testing.T) {
 		}
 		p.Leave()
 	}
+}
+
+// TestExtendedALongRunIsWhole follows two runs that are longer than what the page computes unasked.
+func TestExtendedALongRunIsWhole(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	const still = `document.querySelector("#draft-still")`
+
+	p := Open(t, "/")
+	p.Wait(ready)
+	p.drop(filepath.Join(Top(), "internal/e2e/testdata/a-late-outage.txt"))
+	p.Click(`.notice [data-do="uncomputed"]`)
+	p.Wait(`document.querySelector("[data-testid=scrubber]").getAttribute("aria-valuenow") === "120000"`)
+
+	p.share()
+	p.Click("#save-picture:enabled")
+	p.Wait(still + `?.naturalWidth > 0`)
+	p.Wait(`new TextDecoder().decode(Uint8Array.fromBase64(` + still + `.src.split(",")[1])).includes("No service for 10.1 s")`)
+	p.Leave()
+
+	record := exec.Command(binary(t), "run", "-script", "-", "-format", "link")
+	record.Stdin = strings.NewReader("preset etcd\npace 20/s\nfor 210s\nat 1s mark One.\nat 2s mark Two.\nat 200s mark Three.\n")
+	link, err := record.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	p = Open(t, "/"+strings.TrimSpace(string(link)))
+	for _, caption := range []string{"One.", "Two."} {
+		p.Wait(`document.querySelector(".card")?.textContent.includes("` + caption + `")`)
+		p.Click("#card-on:enabled")
+	}
+	p.Wait(`document.querySelector(".card")?.textContent.includes("Three.")`)
 }

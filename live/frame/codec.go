@@ -17,11 +17,11 @@ var frameTypes = wire.Union{
 	&Hello{}, &Work{}, &Done{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocked{},
 	// Commands.
 	Open{}, OpenLink{}, CheckScript{}, CheckLogs{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckResponses{},
-	Job{}, LoadFile{}, Generate{}, Solve{},
+	GetCutoff{}, Job{}, LoadFile{}, Generate{}, Solve{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
 	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, ScriptChecked{}, Verdict{},
-	Link{}, Library{}, LogsChecked{}, ResponsesChecked{}, Progress{}, Solved{},
+	Link{}, Library{}, LogsChecked{}, ResponsesChecked{}, Cutoff{}, Progress{}, Solved{},
 	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{}, OwnerKey{}, ClosedQuestions{},
 }
 

@@ -46,6 +46,7 @@
 //	Generate, Solve   Solved
 //	Verify            Verdict
 //	CheckResponses    ResponsesChecked
+//	GetCutoff         Cutoff
 //	Job               Progress
 //	LoadFile          LoadFile
 //	GetRun            Link
@@ -99,7 +100,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 75
+const Version = 76
 
 // Partial is a bit of the request number. It is set in each frame of an answer that more frames follow. The first frame
 // without it ends the answer, whatever its type, and whether it comes from a worker or from a room.
@@ -139,6 +140,8 @@ type (
 	// Verify continues the comparison of the opened run with the digests in its link, for about
 	// EventLimit events.
 	Verify struct{ EventLimit uint32 }
+	// GetCutoff asks why the run has reached a limit before End. Send it again until the answer is final.
+	GetCutoff struct{ End consensus.Time }
 	// GetLink asks for a link to the run up to a moment, with this title and these markers.
 	GetLink struct {
 		Until   consensus.Time
@@ -236,6 +239,7 @@ type (
 		IsRecording bool           // it is a recording, which Verify can check; otherwise a scenario
 		OtherEpoch  bool           // this program does not have the epochs of the recording, so the run may differ
 		End         consensus.Time // end of the recording, or how long to watch the scenario
+		RunEnd      consensus.Time // where the command line ends a script, which is after End if it has no "for"; otherwise 0
 		At          consensus.Time // the moment to show first
 		HasAt       bool
 		Until       consensus.Time // where to stop; 0: not given
@@ -248,6 +252,11 @@ type (
 		At         consensus.Time // if Differs: the time of that action; otherwise the time compared so far
 		SameUntil  consensus.Time // up to this time, the run is the same
 		EventCount uint32         // number of events in the comparison
+	}
+	// Cutoff answers GetCutoff.
+	Cutoff struct {
+		Phrase  string // where the run ends, and why; "" if no limit has ended it early
+		IsFinal bool   // otherwise a later phrase may name a pace with which the script fits
 	}
 	// ResponsesChecked answers CheckResponses with the verdict on the whole run so far.
 	ResponsesChecked linearizability.Verdict

@@ -33,6 +33,9 @@ func readRunText(text string) (rec replay.Recording, linked frame.Linked, err er
 		rec.Script.Duration = rec.Script.End() // A script does not end before its last line.
 	}
 	linked.End = cmp.Or(rec.End, rec.Script.Duration, rec.Script.LastLineTime())
+	if !linked.IsRecording {
+		linked.RunEnd = rec.Script.End()
+	}
 	return rec, linked, err
 }
 

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/initial"
 	"parley/consensus/sim"
+	"parley/consensus/sim/cutoff"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
@@ -24,6 +25,7 @@ type run struct {
 	script  scenario.Script // as it was opened; later actions are only in history
 	config  sim.Config
 
+	cutoff     *cutoff.Cutoff // nil until the page asks why the run has ended early
 	quietUntil consensus.Time // in a room, a link may end this late, beyond the history; see frame.Head
 }
 
@@ -66,6 +68,24 @@ func (r *run) answer(f frame.Frame) (frame.Frame, error) {
 		return r.makeLink(f)
 	}
 	return nil, errors.New("this frame is not a command")
+}
+
+// cutoffStepsMax bounds the work for one GetCutoff, so that the worker can soon handle the next command.
+const cutoffStepsMax = 32
+
+// explainCutoff says why the run has ended before a moment. Each further call goes on looking for a pace that fits.
+func (r *run) explainCutoff(end consensus.Time) frame.Cutoff {
+	if r.cutoff == nil {
+		if r.cutoff = cutoff.Of(r.history.Head(), r.config, end); r.cutoff == nil {
+			return frame.Cutoff{IsFinal: true}
+		}
+	}
+
+	isFinal := false
+	for step := 0; step < cutoffStepsMax && !isFinal; step++ {
+		isFinal = r.cutoff.Advance()
+	}
+	return frame.Cutoff{Phrase: r.cutoff.Phrase(), IsFinal: isFinal}
 }
 
 // checkLogs examines the cells of the log editor, or the logs of this run if there are none yet.
@@ -124,7 +144,9 @@ func (r *run) makeLink(f frame.GetLink) (frame.Frame, error) {
 	quietEnd := min(f.Until, r.quietUntil)
 
 	// The history must not run ahead of a room, so lines that are still to come need a run of their own.
-	if lastLine := min(f.Until, script.LastLineTime()); lastLine > max(r.history.Head().Now(), quietEnd) {
+	// No run gets beyond a limit, so the link then ends there.
+	lastLine := min(f.Until, script.LastLineTime())
+	if head := r.history.Head(); lastLine > max(head.Now(), quietEnd) && !head.LimitReached() {
 		rec, err := rerun.Record(script, r.config, lastLine, 0 /* default event limit */)
 		if err != nil {
 			return nil, err

@@ -120,6 +120,8 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 		return r.performAction(request, f)
 	case frame.Verify:
 		return r.verify(f)
+	case frame.GetCutoff:
+		return r.run.explainCutoff(f.End), nil
 	}
 	return r.run.answer(command)
 }
@@ -177,6 +179,7 @@ func (r *Runner) performAction(request uint32, f frame.ActLine) (frame.Frame, er
 		return nil, err
 	}
 
+	r.run.cutoff = nil
 	r.sentEvents = min(r.sentEvents, keptEvents)
 	r.sentTexts = min(r.sentTexts, keptTexts)
 	r.send(request|frame.Partial, frame.Acted{Line: a.String(), Forked: forked})

@@ -187,6 +187,6 @@ func (b *browser) paintScrubber() {
 	for _, side := range p.Player.Sides[1:] {
 		scrubber.OtherRuns = append(scrubber.OtherRuns, &side.Run)
 	}
-	scrubber.Markers = p.Player.Markers
+	scrubber.Markers, scrubber.End = p.Player.Markers, p.ScriptEnd()
 	scrubber.Paint(p.Scene(p.Player.Sides[0]))
 }

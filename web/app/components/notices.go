@@ -2,6 +2,7 @@ package components
 
 import (
 	"cmp"
+	"strconv"
 
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -18,6 +19,7 @@ type Notice struct {
 	Kind, AriaRole, Text, ButtonLabel string
 	CanClose                          bool // if false, the notice stays as long as its cause does
 	Do, Close                         func()
+	Percent                           string        // how much of a computation is done; "" hides the progress bar
 	AskWhatIf                         func()        // opens the table of replays; nil hides that button
 	KeepOpen                          func(on bool) // stops or resumes the fading of the notice; may be nil
 }
@@ -29,6 +31,7 @@ func newNotices(p *page.Page) (list []Notice) {
 	if notice, ok := statusNotice(p); ok {
 		list = append(list, notice)
 	}
+	list = append(list, coverageNotices(p)...)
 	if text, retry := p.Classroom.LessonProblem(); retry != nil {
 		list = append(list, Notice{Kind: "wrong", AriaRole: "alert", Text: text, ButtonLabel: texts.Get("room.no-lesson.again"), Do: retry})
 	} else if text != "" {
@@ -79,9 +82,34 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 			ButtonLabel: texts.Get("lost.again"), Do: p.StartAgain,
 		}, true
 	case p.Player.Phase() == player.Opening && p.Player.Goal() != nil && p.Player.Goal().Frontier > 0:
-		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.restoring")}, true
+		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.opening")}, true
 	}
 	return Notice{}, false
+}
+
+// coverageNotices say where the page's knowledge of a long run ends, and why. They come before any finding.
+func coverageNotices(p *page.Page) (list []Notice) {
+	if p.Player.IsComputing() {
+		wanted := p.Player.WantedEnd()
+		return []Notice{{
+			Kind: "computing", AriaRole: "status", Text: texts.Get("notice.computing", "time", narrate.Seconds(wanted)),
+			Percent:     strconv.Itoa(int(100 * p.Player.ComputedEnd() / wanted)),
+			ButtonLabel: texts.Get("notice.computing.stop"), Do: p.Player.StopComputing,
+		}}
+	}
+
+	if text := p.Uncomputed(); text != "" {
+		list = append(list, Notice{
+			Kind: "uncomputed", AriaRole: "note", Text: text, ButtonLabel: texts.Get("timeline.whole"), Do: p.Timeline.ShowWholeRun,
+			CanClose: !p.Timeline.ShowsWholeRun(), Close: func() { p.CloseAlarm(p.Player.Sides[0]) },
+		})
+	}
+	for _, s := range p.Player.Sides {
+		if s.Cutoff.Phrase != "" {
+			list = append(list, Notice{Kind: "wrong", AriaRole: "status", Text: p.Player.WithSideTitle(s, texts.Sentence(s.Cutoff.Phrase))})
+		}
+	}
+	return list
 }
 
 // incidentNotice returns the notice about what went wrong on a side, or the offer to replay it with a new setting. They
@@ -105,7 +133,7 @@ func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 			CanClose: true, Close: func() { p.CloseAlarm(s) },
 		}
 		if p.OffersWholeRun(s) {
-			notice.ButtonLabel, notice.Do = texts.Get("timeline.whole"), p.Timeline.ToggleWholeRun
+			notice.ButtonLabel, notice.Do = texts.Get("timeline.whole"), p.Timeline.ShowWholeRun
 		}
 	default:
 		return forecastNotice(p, s)
@@ -126,7 +154,7 @@ func forecastNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 	}
 	return Notice{
 		Kind: "incident", AriaRole: "status", Text: p.Player.WithSideTitle(s, text),
-		ButtonLabel: texts.Get("timeline.whole"), Do: p.Timeline.ToggleWholeRun, CanClose: true, Close: func() { p.CloseAlarm(s) },
+		ButtonLabel: texts.Get("timeline.whole"), Do: p.Timeline.ShowWholeRun, CanClose: true, Close: func() { p.CloseAlarm(s) },
 	}, true
 }
 

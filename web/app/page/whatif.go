@@ -42,7 +42,7 @@ func (p *Page) Headline(s *player.Side) string {
 
 // OffersWholeRun reports whether a notice leads to the overview: the run is long enough for one, and it is not shown yet.
 func (p *Page) OffersWholeRun(s *player.Side) bool {
-	return p.OffersWhatIf(s) && timeline.IsOverviewSpan(&s.Run, p.Timeline.RunEnd()) && !p.Timeline.ShowsWholeRun()
+	return p.OffersWhatIf(s) && timeline.IsOverviewSpan(&s.Run, p.RunEnd()) && !p.Timeline.ShowsWholeRun()
 }
 
 // Forecast returns a sentence about an incident that lies ahead in a long run, such as a script that was just opened, or "".
@@ -51,7 +51,17 @@ func (p *Page) Forecast(s *player.Side) string {
 	if !p.OffersWholeRun(s) || p.unforecastScripts[s.Number] == s.Script {
 		return ""
 	}
-	return narrate.DowntimeAhead(&s.Run, s.Cursor.T, s.Run.CursorAt(p.Timeline.RunEnd()), p.Share.ShowsOriginal())
+	return narrate.DowntimeAhead(&s.Run, s.Cursor.T, s.Run.CursorAt(p.RunEnd()), p.Share.ShowsOriginal())
+}
+
+// Uncomputed returns a sentence that says where the computed part of a long run ends, or "" if it is all computed. The visitor
+// can close it, except above the overview, which would pass for that of the whole run.
+func (p *Page) Uncomputed() string {
+	isClosed := p.unforecastScripts[0] == p.Player.Sides[0].Script && !p.Timeline.ShowsWholeRun()
+	if !p.OffersWhatIf(p.Side()) || isClosed || p.Player.IsComputing() || !p.Player.Lacks(p.RunEnd()) {
+		return ""
+	}
+	return texts.Get("notice.uncomputed", "time", narrate.Moment(p.Player.ComputedEnd()), "end", narrate.Seconds(p.RunEnd()))
 }
 
 // Reminder returns the incident that a one-line notice asks about. Unlike an alarm, that notice stays until it is closed.

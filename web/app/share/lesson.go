@@ -41,6 +41,9 @@ func (s *Share) OpenForLesson(l Lesson) {
 // its run breaks a guarantee.
 const StepParameter = "&step="
 
+// OverviewParameter ends a link that opens on the overview of the whole run, and not on its captions.
+const OverviewParameter = "&show=overview"
+
 // Walkthrough describes the open walkthrough of a run that fails. The receiver's page generates it again from the run.
 type Walkthrough struct {
 	Scenario, Title string         // of the built-in run; "" if a search has found the run
@@ -67,6 +70,8 @@ func (s *Share) linkParameters() string {
 	parameters := "t=" + scenario.FormatSpan(moment) + s.Stage.LinkParameter()
 	if w := s.Walkthrough; w != nil && !w.IsStall {
 		parameters += StepParameter + strconv.Itoa(w.Step)
+	} else if s.ShowsOverview {
+		parameters += OverviewParameter
 	}
 	return parameters
 }

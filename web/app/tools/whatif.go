@@ -38,7 +38,7 @@ func (d *WhatIf) TryEachChange(s *player.Side) {
 		return
 	}
 	d.show(s)
-	until := w.End()
+	until := w.RunEnd()
 	if w.Traits().CanEdit {
 		d.start(frame.Job{Kind: frame.WhatIf, Script: s.Script, Until: until})
 		return

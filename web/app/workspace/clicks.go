@@ -52,7 +52,7 @@ func (w *Workspace) Seek(t consensus.Time) {
 	if last := len(q.waiting) - 1; last >= 0 && q.waiting[last].isSeek {
 		q.waiting = q.waiting[:last]
 	}
-	w.submit(click{handle: func() { w.JumpTo(t) }, isSeek: true})
+	w.submit(click{handle: func() { w.jumpInScript(t) }, isSeek: true})
 }
 
 // Step moves by n steps, back if n is negative. Like Seek, it waits for its turn.

@@ -39,6 +39,7 @@
 //
 //	selection.go     the selection, and which popover it opens
 //	popover.go       the state of the popover
+//	end.go           where the open run ends
 //	timeline.go      the time range of the timeline
 //	feed.go          the position in the list of events
 //	rulelist.go      the list of rules

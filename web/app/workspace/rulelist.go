@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/spec"
+	"parley/web/app/share"
 )
 
 // RuleList is the list of rules on the page. Rules that are off come first.
@@ -50,10 +51,11 @@ func (w *Workspace) ShowTab(t Tab) {
 }
 
 // showParameter ends a link, and is followed by the ID of a rule or the name of an option. The pages under /why have
-// such links. They open in the playground even if the run has captions; "&show=playground" asks for only that.
+// such links. They open in the playground even if the run has captions; "&show=playground" asks for only that, and
+// [share.OverviewParameter] for the overview.
 const showParameter = "&show="
 
-// showNamedByLink opens the panel with the rule or option that the link of the run names.
+// showNamedByLink opens the overview, or the panel with the rule or option, that the link of the run names.
 func (w *Workspace) showNamedByLink() {
 	w.NamedByLink = ""
 	if origin := w.Share.Origin(); origin != nil && !origin.IsFile && !w.Share.IsRunChanged() && !w.Traits().IsFigure {
@@ -61,7 +63,9 @@ func (w *Workspace) showNamedByLink() {
 	}
 
 	run := &w.Side().Run
-	if id, ok := run.Protocol.Rule(w.NamedByLink); ok {
+	if showParameter+w.NamedByLink == share.OverviewParameter {
+		w.Timeline.openFromLink()
+	} else if id, ok := run.Protocol.Rule(w.NamedByLink); ok {
 		w.Rules.OpenRule = id
 		w.ShowTab(TabRules)
 	} else if run.OptionIndex(w.NamedByLink) >= 0 {

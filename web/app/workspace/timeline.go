@@ -70,34 +70,44 @@ func (d *Timeline) ShowsOverview() bool {
 	return d.ws.IsPanelVisible(TabTimeline) && (d.isWhole || timeline.IsOverviewSpan(&d.ws.Side().Run, d.window.Span))
 }
 
-// RunEnd returns where the whole run ends. After a walkthrough, the visitor may not have seen all of its script yet.
-func (d *Timeline) RunEnd() consensus.Time {
-	w := d.ws
-	if !w.Share.ShowsOriginal() || w.Traits().IsInRoom {
-		return w.End()
-	}
-	return max(w.End(), min(w.Share.Origin().LinkInfo.End, w.Side().Head.Time))
-}
-
-// ToggleWholeRun opens the timeline with the whole run, and rests at its end. If that is shown, it zooms in again.
+// ToggleWholeRun is like ShowWholeRun. If the whole run is shown already, it zooms in again.
 func (d *Timeline) ToggleWholeRun() {
-	w := d.ws
 	if d.ShowsWholeRun() {
 		d.leaveWholeRun()
-		return
+	} else {
+		d.ShowWholeRun()
 	}
+}
 
+// ShowWholeRun opens the timeline with the whole run, and rests at its end.
+func (d *Timeline) ShowWholeRun() {
+	w := d.ws
 	w.CloseDialogs()
 	w.Player.ClearNotices()
-	d.isWhole = true
+	d.open()
+
 	if !w.Traits().IsInRoom {
 		w.Pause()
-		w.Player.ExtendFrontier(d.RunEnd())
-		w.JumpTo(w.End())
+		w.Player.ExtendHorizon(w.RunEnd())
+		w.JumpTo(w.RunEnd())
 	} else if !w.IsLive() { // A pause would stop every tab.
 		w.GoLive()
 	}
+}
 
+// openFromLink opens the timeline with the whole run of a link. A link that names no moment rests at its end.
+func (d *Timeline) openFromLink() {
+	if d.ws.Player.IsPlaying() {
+		d.ShowWholeRun()
+	} else {
+		d.open()
+	}
+}
+
+// open makes the timeline visible, with the range of the whole run.
+func (d *Timeline) open() {
+	w := d.ws
+	d.isWhole = true
 	if w.Narrow {
 		w.ShowTab(TabTimeline)
 	} else if w.VisibleFolds().Timeline {
@@ -109,7 +119,7 @@ func (d *Timeline) ToggleWholeRun() {
 func (d *Timeline) Window() timeline.Window {
 	cursor := d.cursor()
 	if d.isWhole {
-		return timeline.Window{Span: max(spanDefault, d.ws.End())}
+		return timeline.Window{Span: max(spanDefault, d.ws.RunEnd())}
 	}
 
 	if span := d.spanForSpeed(); span != d.lastWantedSpan {

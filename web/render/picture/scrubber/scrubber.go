@@ -16,6 +16,7 @@ type Scrubber struct {
 	OtherRuns []*view.Run // each is drawn as a strip below that of the scene's run
 
 	Markers []scenario.Marker // drawn as circles on the strip
+	End     consensus.Time    // of the script; the strip reaches it even if the visitor has not been there
 
 	model      view.Scrubber // what the strip of the scene's run shows
 	stripLeft  float64       // in pixels
@@ -75,7 +76,7 @@ func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 	l.Layer(0)
 	scale := view.NewScale(seenUntil, s.Run, sc.OtherRuns...)
 	for i, run := range append([]*view.Run{s.Run}, sc.OtherRuns...) {
-		model := sc.modelOf(i, run, scale, stripEnd(scale.Compress(seenUntil)))
+		model := sc.modelOf(i, run, scale, stripEnd(scale.Compress(sc.lastMoment(s))))
 		sc.drawStrip(l, theme, run, &model, sc.layOutStrip(i, h), float64(model.X(seenUntil)))
 		if i == 0 {
 			sc.model = model
@@ -88,9 +89,14 @@ func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 	first := sc.layOutStrip(0, h)
 	last := sc.layOutStrip(len(sc.OtherRuns), h)
 	top, bottom := first.barTop, last.barTop+last.barHeight
-	sc.drawMarkers(l, theme, top+first.barHeight/2, seenUntil)
+	sc.drawMarkers(l, theme, top+first.barHeight/2, sc.lastMoment(s))
 	l.Line(display.Style{Stroke: theme.Dim, Width: 1}, sc.xOfMoment(seenUntil), top-3, sc.xOfMoment(seenUntil), bottom+3)
 	sc.drawCursor(l, theme, scale.Compress(s.Cursor.T), top, bottom)
+}
+
+// lastMoment returns the latest moment that the visitor can choose.
+func (sc *Scrubber) lastMoment(s *view.Scene) consensus.Time {
+	return max(picture.LatestSeen(s), sc.End)
 }
 
 // Heights in pixels.
@@ -128,11 +134,11 @@ func (sc *Scrubber) layOutStrip(row int, h float64) stripBox {
 	}
 }
 
-// drawMarkers draws the markers of the scenario that the visitor has reached.
-func (sc *Scrubber) drawMarkers(l *display.List, theme *display.Theme, y float64, seenUntil consensus.Time) {
+// drawMarkers draws the markers of the scenario up to a moment.
+func (sc *Scrubber) drawMarkers(l *display.List, theme *display.Theme, y float64, until consensus.Time) {
 	style := display.Style{Fill: theme.Paper, Stroke: theme.Accent, Width: 2}
 	for _, marker := range sc.Markers {
-		if marker.At <= seenUntil {
+		if marker.At <= until {
 			l.Circle(style, display.Pt(sc.xOfMoment(marker.At), y), 4)
 		}
 	}
@@ -214,10 +220,10 @@ func (sc *Scrubber) drawEventMarks(l *display.List, theme *display.Theme, model 
 	}
 }
 
-// MomentAt returns the moment at a horizontal position, but no later moment than the visitor has seen.
+// MomentAt returns the moment at a horizontal position, but none after the end of the script.
 func (sc *Scrubber) MomentAt(x float64, s *view.Scene) consensus.Time {
 	t := sc.model.Scale.Expand(consensus.Time((x - sc.stripLeft) / max(1, sc.stripWidth) * float64(sc.model.CompressedEnd)))
-	return max(0, min(t, picture.LatestSeen(s)))
+	return max(0, min(t, sc.lastMoment(s)))
 }
 
 // Pick returns the moment at a point. It snaps to a nearby marker of the scenario, or else to the mark of an event.
@@ -226,7 +232,7 @@ func (sc *Scrubber) Pick(p display.Point, reach float64, s *view.Scene) view.Pic
 	const markerReach, eventReach = 12, 6 // in pixels
 	markerDistance := min(reach, markerReach)
 	for _, marker := range sc.Markers {
-		if d := math.Abs(sc.xOfMoment(marker.At) - p.X); d < markerDistance && marker.At <= picture.LatestSeen(s) {
+		if d := math.Abs(sc.xOfMoment(marker.At) - p.X); d < markerDistance && marker.At <= sc.lastMoment(s) {
 			markerDistance, pick.T = d, marker.At
 		}
 	}

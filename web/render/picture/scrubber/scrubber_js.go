@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/web/render/model/view"
-	"parley/web/render/picture"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/surface"
 	"parley/web/render/text/wording"
@@ -18,7 +17,7 @@ import (
 type Painter struct {
 	*surface.Surface
 	Scrubber
-	sliderValue consensus.Time // in whole milliseconds; -1 before the first update
+	sliderValue, sliderMax consensus.Time // in whole milliseconds; the value is -1 before the first update
 }
 
 // NewPainter creates a scrubber on a surface of the page. It calls Events.Seek when a visitor
@@ -52,7 +51,7 @@ func (t *Painter) listenKeys() {
 
 		scale := &t.model.Scale
 		position := scale.Compress(t.Scene.Cursor.T)
-		end := scale.Compress(picture.LatestSeen(&t.Scene))
+		end := scale.Compress(t.lastMoment(&t.Scene))
 		const stepsPerStrip, stepsPerPage = 200, 10
 		step := max(consensus.Millisecond, stripEnd(end)/stepsPerStrip)
 		switch key {
@@ -81,11 +80,11 @@ func (t *Painter) listenKeys() {
 // updateSlider updates the slider's value for assistive technology, in whole milliseconds.
 func (t *Painter) updateSlider() {
 	now := t.Scene.Cursor.T / consensus.Millisecond
-	if now == t.sliderValue {
+	end := t.lastMoment(&t.Scene) / consensus.Millisecond
+	if now == t.sliderValue && end == t.sliderMax {
 		return
 	}
-	t.sliderValue = now
-	end := picture.LatestSeen(&t.Scene) / consensus.Millisecond
+	t.sliderValue, t.sliderMax = now, end
 	t.Root.Call("setAttribute", "aria-valuemax", strconv.FormatInt(int64(end), 10))
 	t.Root.Call("setAttribute", "aria-valuenow", strconv.FormatInt(int64(now), 10))
 	t.Root.Call("setAttribute", "aria-valuetext", wording.FormatTime(t.Scene.Cursor.T))
