@@ -105,8 +105,8 @@ func coverageNotices(p *page.Page) (list []Notice) {
 		})
 	}
 	for _, s := range p.Player.Sides {
-		if s.Cutoff.Phrase != "" {
-			list = append(list, Notice{Kind: "wrong", AriaRole: "status", Text: p.Player.WithSideTitle(s, texts.Sentence(s.Cutoff.Phrase))})
+		if s.Run.Cutoff.Phrase != "" {
+			list = append(list, Notice{Kind: "wrong", AriaRole: "status", Text: p.Player.WithSideTitle(s, texts.Sentence(s.Run.Cutoff.Phrase))})
 		}
 	}
 	return list

@@ -78,7 +78,7 @@ func (p *Player) ContinueComputing() {
 	// The responses are checked as they come, or whoever waits would take a wrong one for right.
 	for _, s := range p.Sides {
 		if s.lacks(c.until) {
-			s.Advance(c.until)
+			s.keepAdvancing(c.until, 2) // so the worker computes while the page takes in the previous answer
 		}
 		s.RequestVerdict()
 	}
@@ -128,8 +128,8 @@ func (p *Player) travelTo(t consensus.Time) {
 // RequestCutoff asks the worker why a run has reached a limit before the end of its script. The worker answers at once,
 // and is asked again for as long as it looks for a pace that fits.
 func (s *Side) RequestCutoff(scriptEnd consensus.Time) {
-	if !s.Head.State.IsFull() || s.Head.Time >= scriptEnd || s.Cutoff.IsFinal || s.IsPending(s.cutoffRequest) {
+	if !s.Head.State.IsFull() || s.Head.Time >= scriptEnd || s.Run.Cutoff.IsFinal || s.IsPending(s.cutoffRequest) {
 		return
 	}
-	s.cutoffRequest = Ask(s, frame.GetCutoff{End: scriptEnd}, func(f frame.Cutoff) { s.Cutoff = f }, IgnoreRefusal)
+	s.cutoffRequest = Ask(s, frame.GetCutoff{End: scriptEnd}, func(f frame.Cutoff) { s.Run.Cutoff = f }, IgnoreRefusal)
 }

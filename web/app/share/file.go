@@ -66,7 +66,7 @@ func (s *Share) encodeRun(side *player.Side) [][]byte {
 	const noRequest = 0 // the frames answer no request
 	frames := [][]byte{frame.Append(nil, noRequest, opened)}
 	frames = append(frames, view.EncodeFrames(side.Run.Trace())...)
-	return append(frames, frame.Append(nil, noRequest, side.Run.CheckedResponses()))
+	return append(frames, frame.Append(nil, noRequest, side.Run.Cutoff), frame.Append(nil, noRequest, side.Run.CheckedResponses()))
 }
 
 // SaveRecording offers the recording as a file, which is named after its title.

@@ -40,7 +40,7 @@ func EncodeFrames(log *trace.Log) (frames [][]byte) {
 	return frames
 }
 
-// DecodeFrames returns the run in an Opened frame and in the events and the verdict that follow it.
+// DecodeFrames returns the run in an Opened frame and in the events, the cutoff and the verdict that follow it.
 func DecodeFrames(frames [][]byte, presenterFor func(*spec.Protocol) Presenter) (run *Run, opened frame.Opened, err error) {
 	run = new(Run)
 	for _, b := range frames {
@@ -54,6 +54,8 @@ func DecodeFrames(frames [][]byte, presenterFor func(*spec.Protocol) Presenter) 
 			opened = f
 		case frame.ResponsesChecked:
 			run.StoreVerdict(f, CheckProgress{})
+		case frame.Cutoff:
+			run.Cutoff = f
 		case frame.Events:
 			if err := run.AddEvents(f.First, f.Events, f.FirstText, f.Texts); err != nil {
 				return nil, opened, err

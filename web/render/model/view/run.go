@@ -11,6 +11,7 @@ import (
 	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/internal/threshold"
+	"parley/live/frame"
 	"parley/web/texts"
 )
 
@@ -30,7 +31,8 @@ type Run struct {
 	Setup    scenario.Setup
 	Lang     *texts.Language // of all texts about the run, in the algorithm's own wording; see SetLanguage
 
-	Presenter Presenter // nil before Open
+	Presenter Presenter    // nil before Open
+	Cutoff    frame.Cutoff // set by whoever has asked why the run ends before its script
 
 	// Shape caches the result of shape.Of, which this package cannot import. Open clears it.
 	Shape any
