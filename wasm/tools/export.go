@@ -50,7 +50,7 @@ func makeFile(args []js.Value) any {
 
 	file := export.File{
 		Kind: order.Get("kind").String(), Scene: s, Range: span, Size: export.Size{W: 800, H: 600}, Scheme: display.Light,
-		Script: opened.Script, Annotations: export.Annotations{Title: opened.Title, Markers: opened.Markers},
+		Script: opened.Script, Annotations: export.Annotations{Title: opened.Title, Markers: opened.Markers, Cutoff: run.Cutoff.Phrase},
 	}
 	if s.Dark {
 		file.Scheme = display.Dark
