@@ -24,9 +24,17 @@ type Statement struct {
 func Transcript(run *view.Run, from, until consensus.Time, limit int) (statements []Statement, isWhole bool) {
 	d := sequence.Diagram{Words: wordsOf}
 	eventCount := run.CountEventsUntil(until)
-	d.Update(run, eventCount, consensus.None)
+	firstEvent := run.CountEventsUntil(from - 1)
 
-	first := d.CountAt(run.CountEventsUntil(from - 1))
+	// All steps of a long run would take more memory than its events. Few steps lack a statement, so those kept are plenty.
+	const eventsPerStatement, stepsPerStatement = 256, 16
+	for next := 0; next < eventCount; {
+		d.Forget(stepsPerStatement * (limit + 1))
+		next = min(next+eventsPerStatement*(limit+1), eventCount)
+		d.Update(run, next, consensus.None)
+	}
+
+	first := d.CountAt(firstEvent)
 	end := d.CountAt(eventCount)
 	for i := end - 1; i >= first && len(statements) <= limit; i-- {
 		statements = append(statementsOf(run, &d, &d.Steps[i], end), statements...)
