@@ -183,3 +183,37 @@ func TestARunThatReachesTheLimitSaysSoFirst(t *testing.T) {
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	pagetest.Expect(t, "the notice outlives its run", strings.Contains(p.Notices(), "The run ends at"), false)
 }
+
+func TestAWaitingShareYieldsToAnotherDialog(t *testing.T) {
+	p, _ := pagetest.PausedAt(t, underLoad, consensus.Second).Connect()
+	p.Player.ExtendHorizon(p.Player.ComputedEnd() + 2*consensus.Second)
+	p.ToggleShare()
+	pagetest.Expect(t, "Share waits", p.Player.IsComputing(), true)
+
+	p.Acted(p.ScriptEditor.Toggle)
+	pagetest.Expect(t, "the editor is open", p.ScriptEditor.Open, true)
+	pagetest.Expect(t, "Share is open", p.Share.IsOpen, false)
+}
+
+func TestAComputationEndsWithItsComparison(t *testing.T) {
+	p := pagetest.ComparedAt(t, underLoad, underLoad, consensus.Second)
+	until := p.Player.ComputedEnd() + 2*consensus.Second
+	p.Player.Sides[0].Advance(until)
+	p.Pump()
+	p.AwaitVerdict()
+
+	p.Player.Compute(until, func() {}) // only the second run lacks something
+	p.ToggleCompare()
+	p.Pump()
+	pagetest.Expect(t, "the page still waits", p.Player.IsComputing(), false)
+}
+
+func TestAnActionEndsAJumpThatWaits(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 3\n", consensus.Second)
+	p.Player.ExtendHorizon(p.Player.ComputedEnd() + consensus.Second)
+	p.JumpTo(p.Horizon())
+	actedAt := p.Player.T()
+
+	p.Acted(func() { p.Actions.CrashOrRestart(1) })
+	pagetest.Expect(t, "the moment", p.Player.T(), actedAt)
+}

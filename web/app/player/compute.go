@@ -8,7 +8,7 @@ import (
 )
 
 // computation is a request to compute more of the runs that are shown. It exists until it arrives or is stopped, or until
-// another computation, an action or another run replaces it. Only this file changes it.
+// another computation, an action, another run or another mode replaces it. Only this file changes it.
 type computation struct {
 	until consensus.Time
 	then  func()

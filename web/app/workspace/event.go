@@ -52,7 +52,7 @@ func (w *Workspace) Publish(e Event) {
 
 // CloseDialogs closes the popover and all dialogs.
 func (w *Workspace) CloseDialogs() {
-	w.Share.IsOpen = false
+	w.Share.IsOpen, w.awaitsShare = false, false
 	w.Popover.Close()
 	w.Publish(DialogsClosed{})
 }
