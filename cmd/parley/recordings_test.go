@@ -202,7 +202,7 @@ func TestUnreadable(t *testing.T) {
 		{[]string{"export", "-width", "9999", link}, "", 2, "must be 200 to 4000 pixels"},
 		{[]string{"export", "-t", "soon", link}, "", 2, "a moment is written as"},
 		{[]string{"export", "-t", "m1", link}, "", 2, "has no markers"},
-		{[]string{"export", "-t", "e2000000", link}, "", 2, "more than 1000000 events"},
+		{[]string{"export", "-t", "e2000000", link}, "", 2, "there is no event 2000000"},
 		{[]string{"export", "-t", "e2000", "-"}, "nodes 1\nclients 0\nat 0s crash n1\n", 2, "there is no event 2000"},
 		{[]string{"export", "-t", "300ms", "-until", "200ms", link}, "", 2, "-until is before -t"},
 		{[]string{"export", "-until", "200ms", link}, "", 2, "needs both -t and -until"},
@@ -231,7 +231,7 @@ func TestBillionEvents(t *testing.T) {
 		t.Errorf("told to stop: %d, %q", status, stderr.String())
 	}
 	for _, format := range []string{"json", "svg"} {
-		if r := parley(s, "export", "-format", format, "-t", "10s", "-"); r.status != 2 || !strings.Contains(r.stderr, "more than 1000000 events") {
+		if r := parley(s, "export", "-format", format, "-t", "10s", "-"); r.status != 2 || !strings.Contains(r.stderr, "reached the limit of 4000000 events") {
 			t.Errorf("exported as %s: %d, %q", format, r.status, r.stderr)
 		}
 	}
