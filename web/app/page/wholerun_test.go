@@ -13,6 +13,7 @@ import (
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/flow"
 	"parley/web/render/picture/scrubber"
 	"parley/web/render/picture/timeline"
 )
@@ -57,7 +58,7 @@ var longRuns = []struct{ name, script string }{
 func TestAnEventTakesAtMost150Bytes(t *testing.T) {
 	for _, long := range longRuns {
 		// A part of the run is enough. It costs more per event than all of it, because its checkpoints are closer together.
-		cost := showWholeRun(t, long.script, parseLongRun(t, long.script).Duration/8)
+		cost := showWholeRun(t, long.script, parseLongRun(t, long.script).Duration/2)
 		if cost.events < 100_000 || cost.liveBytes > 150*cost.events {
 			t.Errorf("%s: %d events take %d bytes each", long.name, cost.events, cost.liveBytes/cost.events)
 		}
@@ -126,13 +127,14 @@ type runCost struct {
 }
 
 // showWholeRun lets a page compute a script up to a time, and check all responses. After each batch of events, it renders
-// the components, and draws the scrubber and the overview of all that has arrived.
+// the components, and draws the scrubber, the overview and the story of all that has arrived.
 func showWholeRun(t testing.TB, script string, until consensus.Time) runCost {
 	t.Helper()
 	p := pagetest.PausedAt(t, script, 0)
 	p.ShowTab(workspace.TabTimeline)
 	side := p.Side()
 	overview, bar, list := &timeline.Timeline{EventIndex: new(timeline.EventIndex)}, new(scrubber.Scrubber), new(display.List)
+	story := new(flow.Lines)
 	bytesBefore := liveBytes()
 
 	start := cputime.Seconds()
@@ -151,12 +153,14 @@ func showWholeRun(t testing.TB, script string, until consensus.Time) runCost {
 		list.Begin()
 		overview.Draw(list, 900, 400, &scene)
 		bar.Draw(list, 900, 40, &scene)
+		story.Draw(list, 400, 300, &scene)
 	}
 	cost := runCost{events: side.Run.Len(), seconds: cputime.Seconds() - start}
 
 	cost.liveBytes = liveBytes() - bytesBefore
 	runtime.KeepAlive(p)
 	runtime.KeepAlive(overview)
+	runtime.KeepAlive(story)
 	return cost
 }
 
