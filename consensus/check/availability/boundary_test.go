@@ -75,7 +75,7 @@ func TestBoundariesOfAnUnansweredPeriod(t *testing.T) {
 		"the new request also fails": {[]trace.Event{e(giveUp, 1, 10), e(invoke, 1, 11), e(giveUp, 1, 30)}, Outage{From: 0, To: 100, Ongoing: true}},
 	} {
 		m, w := observeAfterElection(3, 0, append([]trace.Event{e(invoke, 1, 0)}, c.events...)...)
-		if got := m.Unanswered(w); got != c.want {
+		if got := m.LongestOutage(w); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}

@@ -184,7 +184,7 @@ func TestUnansweredPeriodsMatchBruteForce(t *testing.T) {
 		}
 		for end, next := range events {
 			w := Window{From: consensus.Time(r.Int64N(int64(next.T) + 1)), To: next.T, Events: end}
-			if got, want := meter.Unanswered(w), longestUnanswered(events[:end], w); got.Duration() != want {
+			if got, want := meter.LongestOutage(w), longestUnanswered(events[:end], w); got.Duration() != want {
 				t.Fatalf("seed %d, window %+v: got %+v, want a length of %v", seed, w, got, want)
 			}
 		}

@@ -191,10 +191,9 @@ func (r *run) requestWaits(w window, endKind trace.Kind) (waits []Point) {
 // Rank returns the index of a percentile among n sorted values, by the nearest-rank method. percent is from 0 to 100.
 func Rank(n, percent int) int { return max((n*percent+99)/100-1, 0) }
 
-// longestOutage returns the longest time in which clients waited and none got a response. It is Never if the second half
-// of the window has no response.
+// longestOutage returns the meter's longest outage. It is Never if the second half of the window has no response.
 func (r *run) longestOutage(w window) Point {
-	longest := r.meter.Unanswered(r.meterWindow(w))
+	longest := r.meter.LongestOutage(r.meterWindow(w))
 	if responses, _ := r.countEvents(window{(w.from + w.to) / 2, w.to}, isResponse); responses == 0 {
 		return Point{Never, longest.From}
 	}

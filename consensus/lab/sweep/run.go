@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/check/availability"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
@@ -185,8 +186,7 @@ func (p *plan) newRun(lineCount int) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	meter := availability.NewMeter(availability.Cluster{Protocol: world.Protocol(), Setup: world.Setup()}, nil /* isRead */)
-	return &run{script: script, world: world, meter: meter}, nil
+	return &run{script: script, world: world, meter: verdict.NewMeter(world)}, nil
 }
 
 // runUntil runs to time t, or until the World is full.

@@ -149,13 +149,13 @@ func (t *Table) start(row int, timing timing) (*replay, error) {
 		return nil, err
 	}
 
-	r := &replay{outcome: newOutcome(world), script: &t.script, trial: t.trials[row], timing: timing, firstFault: firstFault(&t.script)}
+	r := &replay{outcome: newOutcome(world), script: &t.script, trial: t.trials[row], timing: timing, firstIntervention: firstIntervention(&t.script)}
 	if t.original == nil {
 		t.original = r
 		r.targets, r.lowered = make([]target, len(t.script.Actions)), t.loweredTimeouts()
 	}
 	r.original = t.original
-	if r.firstFault < 0 {
+	if r.firstIntervention < 0 {
 		r.varyLatencies()
 	}
 	return r, nil

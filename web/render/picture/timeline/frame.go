@@ -30,7 +30,7 @@ func isOverview(s *view.Scene) bool {
 // frame is what surrounds the lanes of an overview or a file. It ends at the cursor.
 type frame struct {
 	w         float64
-	downtime  view.Downtime
+	findings  view.Findings
 	headline  []string // these lines stand above a file
 	sentences []string
 	notes     []note
@@ -69,7 +69,7 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 	if end := a.Start + a.Span; end < at.T {
 		at = s.Run.CursorAt(end)
 	}
-	f.downtime = s.Run.Downtime(a.Start, at)
+	f.findings = s.Run.Findings(a.Start, at)
 	if s.TimelineTexts != nil {
 		a.headerHeight = f.write(s.TimelineTexts.Heading)
 	}

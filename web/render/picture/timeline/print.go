@@ -17,7 +17,7 @@ func PrepareForPrint(s *view.Scene, w, wanted float64) (height float64) {
 	d := Timeline{EventIndex: new(EventIndex)}
 	d.EventIndex.CatchUp(s.Run)
 	d.layOut(w, ample, s)
-	remarks := []string{outageList(s.Run, d.frame.downtime.Outages), d.key(s)}
+	remarks := []string{outageList(s.Run, d.frame.findings.Of(view.FoundOutage)), d.key(s)}
 	s.TimelineTexts.Remarks = slices.DeleteFunc(remarks, func(text string) bool { return text == "" })
 
 	frameHeight := d.layOut(w, ample, s)
@@ -50,8 +50,7 @@ func headingOf(s *view.Scene) (heading []string) {
 		noRequests, noOutage = "overview.part.no-requests", "overview.part.no-outage"
 	}
 
-	downtime := run.Downtime(s.TimelineStart, s.Cursor)
-	sentences := narrate.DescribeDowntime(run, s.Cursor, &downtime)
+	sentences := append(narrate.DescribeIncidents(run, s.Cursor), narrate.DescribeFindings(run, s.Cursor, run.Findings(s.TimelineStart, s.Cursor))...)
 	switch {
 	case len(sentences) > 0:
 	case !isOverview(s) && s.Cutoff == "":
@@ -65,7 +64,7 @@ func headingOf(s *view.Scene) (heading []string) {
 }
 
 // outageList names each outage, if the headline has only summed them up.
-func outageList(run *view.Run, outages []view.Outage) string {
+func outageList(run *view.Run, outages view.Findings) string {
 	if len(outages) <= narrate.ListedOutagesMax {
 		return ""
 	}

@@ -49,7 +49,7 @@ type Metrics struct {
 
 	Answered, GivenUp           int                // client requests that were answered, and that a client gave up
 	MedianLatency, WorstLatency consensus.Duration // from a client's request to its response
-	LongestOutage               consensus.Duration // the longest time in which clients asked and none got a response
+	LongestOutage               consensus.Duration // see [availability.Meter.LongestOutage]
 	view.AbsentCounts
 	GhostWrites int // writes without a response that took effect after a new leader had served a read without them
 
@@ -145,7 +145,7 @@ func fillRequests(run *view.Run, metrics *Metrics, at view.Cursor) {
 		metrics.MedianLatency = latencies[(len(latencies)-1)/2]
 		metrics.WorstLatency = latencies[len(latencies)-1]
 	}
-	metrics.LongestOutage = run.Index.Meter.Unanswered(availability.Window{To: at.T, Events: at.Events}).Duration()
+	metrics.LongestOutage = run.Index.Meter.LongestOutage(availability.Window{To: at.T, Events: at.Events}).Duration()
 	metrics.AbsentCounts = run.CountAbsentWrites(at.Events)
 	metrics.GhostWrites = len(run.Index.GhostsBefore(at.Events))
 }

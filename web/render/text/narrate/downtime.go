@@ -12,7 +12,7 @@ import (
 	"parley/web/render/text/wording"
 )
 
-// ListedOutagesMax is the number of outages up to which [DescribeDowntime] names each.
+// ListedOutagesMax is the number of outages up to which [DescribeFindings] names each.
 const ListedOutagesMax = availability.ListedMax
 
 // Seconds formats the length of an outage as the story does: "0.6 s".
@@ -24,8 +24,10 @@ func Moment(t consensus.Time) string { return availability.Moment(t) }
 // LastDowntime returns the latest long outage before the cursor, or else the latest deposition of a working leader. news
 // is a sentence for as long as that lasts. Lessons and summaries rely on [LastIncident] being about safety alone.
 func LastDowntime(run *view.Run, at view.Cursor) (last Incident, news string, ok bool) {
-	outage, hasOutage := run.Index.Meter.LastOutage(at.Since(0), true)
-	deposedAt, isReplaced, wasDeposed := run.Index.Meter.LastDeposition(at.Events)
+	findings := run.Findings(0, at)
+	outage, hasOutage := slices.DeleteFunc(slices.Clone(findings), func(f availability.Finding) bool { return !f.IsLong }).Last(availability.FoundOutage)
+	deposition, wasDeposed := findings.Last(availability.FoundDeposition)
+	deposedAt, isReplaced := deposition.From, !deposition.Ongoing
 
 	switch {
 	case outage.Ongoing:
@@ -46,23 +48,38 @@ func LastDowntime(run *view.Run, at view.Cursor) (last Incident, news string, ok
 // DowntimeAhead returns a sentence about a long outage or a deposition between a moment and the end of a run, or "".
 // If the run is new to the visitor, a short outage counts too.
 func DowntimeAhead(run *view.Run, now consensus.Time, end view.Cursor, isNew bool) string {
-	if outage, ok := run.Index.Meter.LastOutage(end.Since(0), !isNew); ok && outage.To > now {
+	findings := run.Findings(0, end)
+	if slices.ContainsFunc(findings.Of(availability.FoundOutage), func(f availability.Finding) bool { return f.To > now && (isNew || f.IsLong) }) {
 		return run.Lang.Get("incident.outage.ahead")
 	}
-	if t, _, ok := run.Index.Meter.LastDeposition(end.Events); ok && t > now {
+	if last, ok := findings.Last(availability.FoundDeposition); ok && last.From > now {
 		return run.Lang.Get("incident.deposed.ahead")
 	}
 	return ""
 }
 
-// DescribeDowntime returns the story's sentences about a downtime that ends at the cursor, after any incident.
-func DescribeDowntime(run *view.Run, at view.Cursor, d *view.Downtime) (sentences []string) {
-	stop := run.Lang.Get("list.stop")
-	if incident, ok := LastIncident(run, at); ok {
-		sentences = append(sentences, incident.Text+stop)
+// DescribeFindings returns the sentences of the story and of a picture's heading about findings that end at the cursor: the
+// outages, the cause of the longest, and then the rest.
+func DescribeFindings(run *view.Run, at view.Cursor, findings view.Findings) (sentences []string) {
+	tell := func(kind availability.FindingKind) {
+		if line := findings.Line(kind); line != "" {
+			sentences = append(sentences, run.Lang.Sentence(line)+run.Lang.Get("list.stop"))
+		}
 	}
-	for _, line := range d.Lines() {
-		sentences = append(sentences, run.Lang.Sentence(line)+stop)
+
+	// A missing quorum and the headline's trouble both cover most of the same outage, and the headline has the system's own words.
+	tell(availability.FoundOutage)
+	if cause := Cause(run, findings.Longest()); cause != "" {
+		sentences = append(sentences, cause)
+	} else {
+		tell(availability.FoundNoQuorum)
+	}
+
+	// Beside a violation, a deposed leader or a waiting client would only distract.
+	if _, isViolated := AlarmingViolation(run, at); !isViolated {
+		tell(availability.FoundStarvation)
+		tell(availability.FoundDeposition)
+		tell(availability.FoundStraggler)
 	}
 	return sentences
 }

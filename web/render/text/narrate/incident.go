@@ -17,11 +17,26 @@ type Incident struct {
 
 // LastIncident returns the latest incident before the cursor, if there is one.
 func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
-	consider := func(t consensus.Time, key string, args ...string) {
-		if !ok || t > last.T {
-			last = Incident{t, run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)}
-			ok = true
+	for _, incident := range incidents(run, at) {
+		if !ok || incident.T > last.T {
+			last, ok = incident, true
 		}
+	}
+	return last, ok
+}
+
+// DescribeIncidents returns a sentence for each kind of incident before the cursor.
+func DescribeIncidents(run *view.Run, at view.Cursor) (sentences []string) {
+	for _, incident := range incidents(run, at) {
+		sentences = append(sentences, incident.Text+run.Lang.Get("list.stop"))
+	}
+	return sentences
+}
+
+// incidents returns at most one each of the absent writes, the violations and the anomalies before the cursor.
+func incidents(run *view.Run, at view.Cursor) (list []Incident) {
+	consider := func(t consensus.Time, key string, args ...string) {
+		list = append(list, Incident{t, run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)})
 	}
 
 	if reports := run.AbsentWrites(at.Events); len(reports) > 0 {
@@ -46,5 +61,5 @@ func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
 		}
 		consider(run.Event(int(a.ResponseEvent)).T, key)
 	}
-	return last, ok
+	return list
 }
