@@ -14,10 +14,10 @@ import (
 )
 
 // Headline says who holds the lease, and what has become of the last append.
-func (*Presenter) Headline(m shape.Moment) string {
+func (*Presenter) Headline(m shape.Moment) narrate.Status {
 	c := chunkAt(m)
-	if problem := c.describeLease(); problem != "" {
-		return problem
+	if lease := c.describeLease(); lease.Text != "" {
+		return lease
 	}
 	return c.describeAppends()
 }
@@ -26,63 +26,63 @@ func (c *chunk) say(key string, node consensus.NodeID, args ...string) string {
 	return c.Run.Lang.Get("chunk.status."+key, append(args, "node", c.Run.Name(node), "term", c.Run.TermText(c.master.Term))...)
 }
 
-// describeLease says why there is no primary, or why its lease is about to end. Otherwise it returns "".
-func (c *chunk) describeLease() string {
+// describeLease says why there is no primary, or why its lease is about to end. Otherwise it has no text.
+func (c *chunk) describeLease() narrate.Status {
 	run, holder := c.Run, c.State.Node(c.master.Leader)
 	heard := run.Cluster().Reachable(c.State, masterID)
 	hasMaster := availability.IsRunning(c.master)
 
 	switch {
 	case c.State.Wiped.Has(masterID):
-		return c.say("no-metadata", masterID)
+		return narrate.Trouble(c.say("no-metadata", masterID))
 	case !hasMaster && c.primary == nil:
-		return c.say("no-master", masterID)
+		return narrate.Trouble(c.say("no-master", masterID))
 	case !hasMaster:
-		return c.say("last-lease", c.primary.ID)
+		return narrate.Remark(c.say("last-lease", c.primary.ID))
 	case c.master.Term == 0:
-		return run.Lang.Say(run.Protocol.Headlines.Beginning)
+		return narrate.Trouble(run.Lang.Say(run.Protocol.Headlines.Beginning))
 	case holder != nil && !holder.Up:
-		return c.say("primary-down", holder.ID)
+		return narrate.Trouble(c.say("primary-down", holder.ID))
 	case holder != nil && !heard.Has(holder.ID):
-		return c.say("primary-silent", holder.ID)
+		return narrate.Trouble(c.say("primary-silent", holder.ID))
 	case holder == nil && c.master.Timers[leaseTimer].IsSet():
-		return c.say("old-lease", masterID)
+		return narrate.Trouble(c.say("old-lease", masterID))
 	case c.primary != nil:
-		return ""
+		return narrate.Status{}
 	case heard.Intersect(c.current).Len() == 0:
-		return c.say("no-current", masterID)
+		return narrate.Trouble(c.say("no-current", masterID))
 	case c.master.Timers[replyTimer].IsSet() && heard.Intersect(c.stale).Len() > 0:
-		return c.say("replacing", masterID, "names", run.Names(heard.Intersect(c.stale)))
+		return narrate.Trouble(c.say("replacing", masterID, "names", run.Names(heard.Intersect(c.stale))))
 	case holder == nil || c.master.Timers[replyTimer].IsSet():
-		return c.say("renewing", masterID)
+		return narrate.Trouble(c.say("renewing", masterID))
 	}
-	return c.say("granted", holder.ID)
+	return narrate.Trouble(c.say("granted", holder.ID))
 }
 
 // describeAppends is the headline while there is a primary.
-func (c *chunk) describeAppends() string {
+func (c *chunk) describeAppends() narrate.Status {
 	run, primary := c.Run, c.primary
 	last := primary.LastIndex()
 
-	state := c.say("healthy", primary.ID)
+	state := narrate.Remark(c.say("healthy", primary.ID))
 	unreachable := primary.Replicas[consensus.AwaitedReplicas].Minus(run.Cluster().Reachable(c.State, primary.ID))
 	if unreachable.Len() > 0 {
-		state = c.say("unreachable", primary.ID, "names", run.Names(unreachable))
+		state = narrate.Trouble(c.say("unreachable", primary.ID, "names", run.Names(unreachable)))
 	} else if c.stale.Len() > 0 {
-		state = c.say("stale", primary.ID, "names", run.Names(c.stale))
+		state = narrate.Remark(c.say("stale", primary.ID, "names", run.Names(c.stale)))
 	}
 
 	switch {
 	case run.Parameter(c.State, scenario.Pace, consensus.None, consensus.None) > 0: // too fast to read about each record
 		return state
 	case c.lacking.Len() > 0:
-		return c.describeRecord("waits", primary, c.open)
+		return narrate.Remark(c.describeRecord("waits", primary, c.open))
 	case c.open > 0:
-		return c.describeRecord("written", primary, c.open)
+		return narrate.Remark(c.describeRecord("written", primary, c.open))
 	case primary.At(last).Term == primary.Term && outcomeOf(c.Moment, primary.At(last), last) == failed:
-		return c.describeRecord("failed", primary, last)
+		return narrate.Remark(c.describeRecord("failed", primary, last))
 	}
-	return cmp.Or(narrate.DescribeStrandedClient(run, c.State), narrate.DescribeDecision(run, c.Cursor, c.State), state)
+	return narrate.StrandedClientOr(run, c.State, cmp.Or(narrate.DescribeDecision(run, c.Cursor, c.State), state.Text))
 }
 
 // describeRecord fills in a headline about the record that node n has at index i.

@@ -14,7 +14,7 @@ import (
 )
 
 // Headline says which NameNode can write, or why none can.
-func (*Presenter) Headline(m shape.Moment) string {
+func (*Presenter) Headline(m shape.Moment) narrate.Status {
 	run, st := m.Run, m.State
 	_, id := run.Leader(st)
 	active := st.Node(id)
@@ -24,7 +24,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 		}
 	}
 	if active == nil {
-		return describeVacancy(m)
+		return narrate.Trouble(describeVacancy(m))
 	}
 
 	other := nameNodes[0] + nameNodes[1] - id
@@ -39,21 +39,21 @@ func (*Presenter) Headline(m shape.Moment) string {
 
 	switch {
 	case !availability.IsRunning(active):
-		return say(m, "frozen", active, writable)
+		return narrate.Trouble(say(m, "frozen", active, writable))
 	case isFenced && !st.RulesOff.Has(fencing):
-		return say(m, "fenced", active, writable)
+		return narrate.Remark(say(m, "fenced", active, writable))
 	case !run.Quorums(st).CanDecide(writable):
-		return say(m, "doomed", active, writable)
+		return narrate.Trouble(say(m, "doomed", active, writable))
 	case run.Leaders(st).Has(other) && st.RulesOff.Has(fencing):
-		return say(m, "two-writers", active, writable)
+		return narrate.Remark(say(m, "two-writers", active, writable))
 	case run.Leaders(st).Has(other):
-		return say(m, "two-actives", active, writable)
+		return narrate.Remark(say(m, "two-actives", active, writable))
 	case hasAutomaticFailover(m) && !availability.IsRunning(st.Node(zooKeeper)):
-		return say(m, "no-zookeeper", active, writable)
+		return narrate.Remark(say(m, "no-zookeeper", active, writable))
 	case hasAutomaticFailover(m) && !reached.Has(zooKeeper):
-		return say(m, "losing-lock", active, writable)
+		return narrate.Remark(say(m, "losing-lock", active, writable))
 	case skipped.Len() > 0:
-		return say(m, "skips", active, skipped)
+		return narrate.Remark(say(m, "skips", active, skipped))
 	}
 
 	usual := say(m, "healthy", active, writable)
@@ -61,9 +61,9 @@ func (*Presenter) Headline(m shape.Moment) string {
 		usual = say(m, "replaced", active, consensus.SetOf(other))
 	}
 	if run.Parameter(st, scenario.Pace, consensus.None, consensus.None) > 0 {
-		return usual
+		return narrate.Remark(usual)
 	}
-	return cmp.Or(narrate.DescribeDecision(run, m.Cursor, st), usual)
+	return narrate.Remark(cmp.Or(narrate.DescribeDecision(run, m.Cursor, st), usual))
 }
 
 // say fills in a headline about a NameNode and some other nodes.
@@ -72,16 +72,16 @@ func say(m shape.Moment, key string, n *trace.Node, nodes consensus.NodeSet) str
 		"n", strconv.Itoa(nodes.Len()), "nodes", strconv.Itoa(journalsOf(m.State).Len()))
 }
 
-func describeTakeover(m shape.Moment, n *trace.Node) string {
+func describeTakeover(m shape.Moment, n *trace.Node) narrate.Status {
 	quorums := m.Run.Quorums(m.State)
 	reached := m.Run.Cluster().Reachable(m.State, n.ID).Intersect(journalsOf(m.State))
 	switch {
 	case !quorums.CanElect(reached):
-		return say(m, "stuck", n, reached)
+		return narrate.Trouble(say(m, "stuck", n, reached))
 	case quorums.CanElect(n.Tally):
-		return say(m, "recovers", n, n.Tally)
+		return narrate.Remark(say(m, "recovers", n, n.Tally))
 	}
-	return say(m, "takes-over", n, reached)
+	return narrate.Remark(say(m, "takes-over", n, reached))
 }
 
 // describeVacancy says why no NameNode is active or taking over.

@@ -14,7 +14,7 @@ import (
 )
 
 // Headline says who leads the partition, and what holds back its high watermark.
-func (*Presenter) Headline(m shape.Moment) string {
+func (*Presenter) Headline(m shape.Moment) narrate.Status {
 	run, at, st := m.Run, m.Cursor, m.State
 	r, cluster := partitionAt(m), run.Cluster()
 	heard := cluster.Reachable(st, r.Controller.ID)
@@ -31,31 +31,35 @@ func (*Presenter) Headline(m shape.Moment) string {
 	}
 
 	acksAtOnce := run.Option(st, run.OptionIndex(run.Protocol.Quorum.AcksOption)) == 1
+	candidates := quorums.Eligible.Intersect(st.NodesWhere(availability.IsRunning))
+	unheard := candidates.Minus(st.NodesWhere(func(n *trace.Node) bool { return cluster.CanSend(st, n.ID, r.Controller.ID) }))
 	var none consensus.NodeSet
 	switch n := st.Node(leader); {
 	case r.Leader == nil && !hasController:
-		return say("nobody-appoints", none)
+		return narrate.Trouble(say("nobody-appoints", none))
 	case r.Controller.Term == 0:
-		return say("no-metadata", none)
+		return narrate.Trouble(say("no-metadata", none))
+	case n == nil && unheard.Len() > 0 && unheard == candidates:
+		return narrate.Trouble(say("offline-unheard", unheard))
 	case n == nil:
-		return say("offline", quorums.Eligible)
+		return narrate.Trouble(say("offline", quorums.Eligible))
 	case !n.Up:
-		return say("leader-down", none)
+		return narrate.Trouble(say("leader-down", none))
 	case hasController && (!availability.IsRunning(n) || !cluster.CanSend(st, leader, r.Controller.ID)):
-		return say("leader-silent", none)
+		return narrate.Trouble(say("leader-silent", none))
 	case r.Leader == nil && n.UpOrDownSince > 0 && n.Leader == consensus.None:
-		return say("leader-restarted", none)
+		return narrate.Trouble(say("leader-restarted", none))
 	case r.Leader == nil:
-		return say("appointed", none)
+		return narrate.Trouble(say("appointed", none))
 	case !availability.IsRunning(n):
-		return run.Lang.Get("status.paused-leader", "node", run.Name(leader), "termword", run.TermWord(), "term", run.TermText(n.Term))
+		return narrate.Trouble(run.Lang.Get("status.paused-leader", "node", run.Name(leader), "termword", run.TermWord(), "term", run.TermText(n.Term)))
 	case run.Leaders(st).Len() > 1:
-		return say("replaced", run.Leaders(st).Minus(consensus.SetOf(leader)))
+		return narrate.Trouble(say("replaced", run.Leaders(st).Minus(consensus.SetOf(leader))))
 	case r.InSync.Len() < r.Minimum && acksAtOnce:
-		return say("frozen", r.InSync)
+		return narrate.Trouble(say("frozen", r.InSync))
 	case r.InSync.Len() < r.Minimum:
 		args = append(args, "error", run.Protocol.StatusText(consensus.StatusTooFewReplicas))
-		return say("too-few", r.InSync)
+		return narrate.Trouble(say("too-few", r.InSync))
 	}
 
 	open := r.Leader.At(r.Watermark + 1)
@@ -64,24 +68,24 @@ func (*Presenter) Headline(m shape.Moment) string {
 	awaited := awaitedReplicas(m, r.Leader, r.Watermark+1)
 	switch {
 	case unreachable.Len() > 0 && (!hasController || !heard.Has(leader)):
-		return say("stuck", unreachable)
+		return narrate.Trouble(say("stuck", unreachable))
 	case open.HasEntry && awaited.Len() > 0 && (!isBusy || r.Lagging.Union(unreachable).Len() > 0):
 		holders := run.Holders(st, open, r.Watermark+1)
 		args = append(args, "command", wording.QuoteText(wording.EntryLabel(run, open)))
 		if lacking := awaited.Minus(holders); lacking.Len() > 0 && acksAtOnce {
-			return say("at-risk", lacking)
+			return narrate.Remark(say("at-risk", lacking))
 		} else if lacking.Len() > 0 {
-			return run.Lang.Count("replicas.status.waits", holders.Len(), append(args, "names", run.Names(lacking))...)
+			return narrate.Trouble(run.Lang.Count("replicas.status.waits", holders.Len(), append(args, "names", run.Names(lacking))...))
 		}
-		return say("unconfirmed", awaited)
+		return narrate.Remark(say("unconfirmed", awaited))
 	case !hasController:
-		return say("no-controller", none)
+		return narrate.Remark(say("no-controller", none))
 	case unreachable.Len() > 0:
-		return say("unreachable", unreachable)
+		return narrate.Trouble(say("unreachable", unreachable))
 	case isBusy:
-		return say("healthy", r.InSync)
+		return narrate.Remark(say("healthy", r.InSync))
 	}
-	return cmp.Or(narrate.DescribeStrandedClient(run, st), narrate.DescribeDecision(run, at, st), say("healthy", r.InSync))
+	return narrate.StrandedClientOr(run, st, cmp.Or(narrate.DescribeDecision(run, at, st), say("healthy", r.InSync)))
 }
 
 // WhyUncommitted says why a leader's high watermark has not passed index i.

@@ -18,8 +18,19 @@ func (p *Presenter) Reset(*view.Run) {
 }
 
 func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
-	switch n := run.Head().Node(e.Node); {
-	case n == nil:
+	n := run.Head().Node(e.Node)
+	if n == nil {
+		return
+	}
+
+	isRefusing := p.refusedAt[n.ID].After(i) > n.UpOrDownSince
+	if r := run.Rule(e.RuleNumber()); e.Kind == trace.Rule && !isRefusing && r != nil && r.ID == "redis.min-replicas" {
+		p.refusedAt[n.ID].Add(i, e.T)
+	} else if e.Kind == trace.Entry && isRefusing {
+		p.refusedAt[n.ID].Add(i, 0)
+	}
+
+	switch {
 	case e.Kind == trace.Rule && run.Rule(e.RuleNumber()) != nil && e.Peer.IsNode():
 		switch run.Rule(e.RuleNumber()).ID {
 		case "redis.sync-delay":

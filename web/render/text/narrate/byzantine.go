@@ -1,7 +1,6 @@
 package narrate
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 
@@ -81,18 +80,18 @@ func byzantineNodeStateBefore(run *view.Run, i int) *trace.State {
 }
 
 // byzantineHeadline is the headline of an algorithm that tolerates Byzantine nodes, while no guarantee is broken.
-func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
+func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) Status {
 	quorums := run.Quorums(st)
 	notSilent := st.NodesWhere(func(n *trace.Node) bool { return n.Up && !isSilentToAll(st, n) })
 	args := []string{"nodes", strconv.Itoa(len(st.Nodes)), "majority", strconv.Itoa(quorums.DecisionSize)}
 	if notSilent.Len() < quorums.DecisionSize {
-		return run.Lang.Count("status.silent", len(st.Nodes)-notSilent.Len(), args...)
+		return Trouble(run.Lang.Count("status.silent", len(st.Nodes)-notSilent.Len(), args...))
 	}
 	if paused := notSilent.Minus(st.NodesWhere(availability.IsRunning)); notSilent.Len()-paused.Len() < quorums.DecisionSize {
-		return run.Lang.Count("status.paused-majority", paused.Len(), "names", run.Names(paused))
+		return Trouble(run.Lang.Count("status.paused-majority", paused.Len(), "names", run.Names(paused)))
 	}
 	if !view.IsNetworkIntact(st) && run.Cluster().Electable(st).Len() == 0 {
-		return run.Lang.Get("status.no-group", append(args, "voters", run.Lang.Get("status.nodes"))...)
+		return Trouble(run.Lang.Get("status.no-group", append(args, "voters", run.Lang.Get("status.nodes"))...))
 	}
 
 	byzantineNodes := view.ByzantineNodes(st)
@@ -101,20 +100,24 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	tolerated := spec.ByzantineMax(len(st.Nodes))
 	switch {
 	case byzantineNodes.Len() > tolerated:
-		return run.Lang.Count("status.too-many-liars", byzantineNodes.Len(), append(args, "tolerated", strconv.Itoa(tolerated))...)
+		return Trouble(run.Lang.Count("status.too-many-liars", byzantineNodes.Len(), append(args, "tolerated", strconv.Itoa(tolerated))...))
 	case isTolerated && caught.Len() > 0:
-		return run.Lang.Count("status.safety-held-caught", caught.Len(), "names", run.Names(caught), "share", wording.ByzantineShare(run, st))
+		return Remark(run.Lang.Count("status.safety-held-caught", caught.Len(), "names", run.Names(caught), "share", wording.ByzantineShare(run, st)))
 	case isTolerated && recentDecision(run, at) != nil:
-		return run.Lang.Get("status.safety-held", "share", wording.ByzantineShare(run, st))
+		return Remark(run.Lang.Get("status.safety-held", "share", wording.ByzantineShare(run, st)))
 	case caught.Len() > 0:
-		return run.Lang.Count("status.found-out", caught.Len(), "names", run.Names(caught))
+		return Remark(run.Lang.Count("status.found-out", caught.Len(), "names", run.Names(caught)))
 	}
 
 	isIdle := !slices.ContainsFunc(st.Clients, func(c trace.ClientState) bool { return c.HasRequest })
 	if decided := DescribeDecision(run, at, st); decided != "" && isIdle && run.Parameter(st, scenario.Pace, consensus.None, consensus.None) == 0 {
-		return decided
+		return Remark(decided)
 	}
-	return cmp.Or(DescribeStrandedClient(run, st), describeHighestRound(run, st, notSilent))
+	round := describeHighestRound(run, st, notSilent)
+	if round.IsTrouble && hasLoad(run, st) { // it holds up all clients
+		return round
+	}
+	return StrandedClientOr(run, st, round.Text)
 }
 
 // isSilentToAll reports whether a node has peers, and sends nothing to any of them.
@@ -124,7 +127,7 @@ func isSilentToAll(st *trace.State, n *trace.Node) bool {
 }
 
 // describeHighestRound returns a sentence about the proposer of the highest round. At least one node must be up.
-func describeHighestRound(run *view.Run, st *trace.State, notSilent consensus.NodeSet) string {
+func describeHighestRound(run *view.Run, st *trace.State, notSilent consensus.NodeSet) Status {
 	var furthest *trace.Node
 	for i := range st.Nodes {
 		if n := &st.Nodes[i]; n.Up && (furthest == nil || n.Term > furthest.Term) {
@@ -132,10 +135,10 @@ func describeHighestRound(run *view.Run, st *trace.State, notSilent consensus.No
 		}
 	}
 	args := []string{"node", run.Name(furthest.Leader), "term", run.TermText(furthest.Term)}
-	if !notSilent.Has(furthest.Leader) {
-		return fillHeadline(run, "idle", run.Protocol.Headlines.Idle, args)
+	if !notSilent.Intersect(run.Cluster().Electable(st)).Has(furthest.Leader) {
+		return Trouble(fillHeadline(run, "idle", run.Protocol.Headlines.Idle, args))
 	}
-	return fillHeadline(run, "leads", run.Protocol.Headlines.Leader, args)
+	return Remark(fillHeadline(run, "leads", run.Protocol.Headlines.Leader, args))
 }
 
 // provenByzantineNodesSentence names the nodes that are to blame for a broken guarantee, or is "".

@@ -11,7 +11,7 @@ import (
 // A Presenter is what this package needs of view.Run.Presenter.
 type Presenter interface {
 	// Headline returns the headline of a simulated run, unless a violation or an anomaly takes priority.
-	Headline(m shape.Moment) string
+	Headline(m shape.Moment) Status
 	// DescribeCandidates returns the default headline's sentence about an election that one of the candidates can win, or
 	// "" for the usual one.
 	DescribeCandidates(m shape.Moment, candidates consensus.NodeSet) string
@@ -24,7 +24,7 @@ func presenterOf(run *view.Run) Presenter { return run.Presenter.(Presenter) }
 // DefaultNarrator is the Presenter that follows from an algorithm's properties.
 type DefaultNarrator struct{}
 
-func (DefaultNarrator) Headline(m shape.Moment) string {
+func (DefaultNarrator) Headline(m shape.Moment) Status {
 	run, at, st := m.Run, m.Cursor, m.State
 	switch {
 	case run.Protocol.IsByzantine():

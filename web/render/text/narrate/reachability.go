@@ -45,18 +45,22 @@ func whyNobodyWins(run *view.Run, st *trace.State, candidates consensus.NodeSet)
 
 // timeToWin returns how long a node needs to get the responses of a quorum. ok is false if it reaches too few nodes.
 func timeToWin(run *view.Run, st *trace.State, n *trace.Node) (needed consensus.Duration, ok bool) {
+	return timeToHear(run, st, n, n.Tally, run.QuorumsOf(st, n.Members).CanElect)
+}
+
+// timeToHear returns how long a node that has heard from some nodes needs to hear from enough of them.
+func timeToHear(run *view.Run, st *trace.State, n *trace.Node, heard consensus.NodeSet, areEnough func(consensus.NodeSet) bool) (needed consensus.Duration, ok bool) {
 	roundTrip := func(o consensus.NodeID) consensus.Duration {
 		return consensus.Duration(run.Parameter(st, scenario.Latency, n.ID, o) + run.Parameter(st, scenario.Latency, o, n.ID))
 	}
-	q := run.QuorumsOf(st, n.Members)
-	voters := n.Tally.Union(consensus.SetOf(n.ID))
+	voters := heard.Union(consensus.SetOf(n.ID))
 	others := run.Cluster().Reachable(st, n.ID).Minus(voters).Members()
 	sorting.Func(others, func(a, b consensus.NodeID) int { return cmp.Compare(roundTrip(a), roundTrip(b)) })
-	for ; !q.CanElect(voters) && len(others) > 0; others = others[1:] {
+	for ; !areEnough(voters) && len(others) > 0; others = others[1:] {
 		voters.Add(others[0])
 		needed = roundTrip(others[0])
 	}
-	return needed, q.CanElect(voters)
+	return needed, areEnough(voters)
 }
 
 // isSplitVote reports whether several nodes ask for votes in a term, and none of them can get enough any more.

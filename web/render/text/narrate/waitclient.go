@@ -95,8 +95,10 @@ func parameterValueAfter(run *view.Run, eventCount int, at view.Cursor, paramete
 	return run.Parameter(run.State(at.Events), parameter, consensus.None, consensus.None)
 }
 
-// DescribeStrandedClient names a client that waits for a node that cannot respond, or returns "".
-func DescribeStrandedClient(run *view.Run, st *trace.State) string {
+// StrandedClientOr names a client that waits for a node that cannot respond, or else returns the remark. One such client
+// is no trouble as long as another waits for a node that can.
+func StrandedClientOr(run *view.Run, st *trace.State, remark string) Status {
+	stranded, areAllStranded := "", true
 	for i, c := range st.Clients {
 		id, n := consensus.Client(i+1), st.Node(c.AskedNode)
 		if !c.HasRequest || c.Pause.IsSet() || n == nil {
@@ -115,11 +117,17 @@ func DescribeStrandedClient(run *view.Run, st *trace.State) string {
 		for k := range st.Messages {
 			isAnswered = isAnswered || st.Messages[k].To == id
 		}
-		if key != "" && !isAnswered {
-			return run.Lang.Get(key, "client", run.Name(id), "node", run.Name(n.ID))
+		if key == "" || isAnswered {
+			areAllStranded = false
+		} else if stranded == "" {
+			stranded = run.Lang.Get(key, "client", run.Name(id), "node", run.Name(n.ID))
 		}
 	}
-	return ""
+
+	if stranded == "" {
+		return Remark(remark)
+	}
+	return Status{Text: stranded, IsTrouble: areAllStranded}
 }
 
 // clientWaits is WaitsFor for a client.
