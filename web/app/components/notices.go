@@ -18,6 +18,7 @@ type Notices struct{ All []Notice }
 type Notice struct {
 	Kind, AriaRole, Text, ButtonLabel string
 	CanClose                          bool // if false, the notice stays as long as its cause does
+	IsOver                            bool // its trouble has ended, so it is not red
 	Do, Close                         func()
 	Percent                           string        // how much of a computation is done; "" hides the progress bar
 	AskWhatIf                         func()        // opens the table of replays; nil hides that button
@@ -130,7 +131,10 @@ func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 	case hasIncident:
 		notice = Notice{
 			Kind: "incident", AriaRole: "status", Text: p.Player.WithSideTitle(s, incident.Text),
-			CanClose: true, Close: func() { p.CloseAlarm(s) },
+			IsOver: incident.IsOver, CanClose: true, Close: func() { p.CloseAlarm(s) },
+		}
+		if incident.IsOngoing { // a screen reader would repeat a status whenever its length grows
+			notice.AriaRole = "timer"
 		}
 		if p.OffersWholeRun(s) {
 			notice.ButtonLabel, notice.Do = texts.Get("timeline.whole"), p.Timeline.ShowWholeRun

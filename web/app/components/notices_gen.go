@@ -30,6 +30,7 @@ func (c *Notices) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "notice"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("data-kind", n.Kind)
+			vgn.AddAttrInterface("data-over", n.IsOver)
 			vgn.AddAttrInterface("role", n.AriaRole)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "mouseenter",

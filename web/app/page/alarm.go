@@ -49,7 +49,7 @@ func (p *Page) CloseAlarm(s *player.Side) {
 	p.alarms[s.Number].age = player.NoticeLifetimeLong
 	p.unforecastScripts[s.Number] = s.Script
 	if incident, ok := p.LastIncident(s); ok {
-		p.dismissed[s.Number] = dismissal{incident, s.Script}
+		p.dismissed[s.Number] = dismissal{incident.T, s.Script, p.Timeline.ShowsWholeRun()}
 	}
 }
 

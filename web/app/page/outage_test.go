@@ -18,11 +18,33 @@ const (
 func TestALongOutageIsAnIncident(t *testing.T) {
 	p := pagetest.PausedAt(t, lostQuorum, 6*consensus.Second)
 	pagetest.Contains(t, "the headline", p.Headline(p.Side()), "No service since 1.")
-	pagetest.Contains(t, "the notice", whatIfNotice(p).Text, "Long outage from 1.")
+	pagetest.Contains(t, "the notice", whatIfNotice(p).Text, "No service for 5 s so far, from 1.")
 
 	p = pagetest.PausedAt(t, lostQuorum, 10*consensus.Second)
 	pagetest.Expect(t, "the headline still has the outage", strings.Contains(p.Headline(p.Side()), "No service"), false)
-	pagetest.Contains(t, "the notice afterward", whatIfNotice(p).Text, "Long outage from 1.")
+	pagetest.Contains(t, "the notice afterward", whatIfNotice(p).Text, "is over. It took 6.")
+	pagetest.Expect(t, "it is no longer red", whatIfNotice(p).IsOver, true)
+}
+
+func TestAClosedNoticeStaysClosedWhileItsOutageGrows(t *testing.T) {
+	p := pagetest.PausedAt(t, underLoad+"at 1s crash n2\nat 1s crash n3\n", 6*consensus.Second)
+	whatIfNotice(p).Close()
+	p.Acted(func() { p.Actions.CrashOrRestart(1) })
+	p.Player.Show(7 * consensus.Second)
+	pagetest.Expect(t, "it is back", strings.Contains(p.NoticeKinds(), "incident"), false)
+}
+
+func TestTheNoticeOfTheWholeRunHasTheFirstFindingOfTheStory(t *testing.T) {
+	const flapping = "preset etcd\noption pre-vote off\noption leader-stickiness off\nfor 30s\n" + underLoad +
+		"at 3s cut n1 > n2\nat 3s cut n3 > n2\nat 3s loss n2 > n1 50%\nat 3s loss n2 > n3 50%\n"
+	p, _ := opened(t, flapping)
+	p.Acted(func() { p.Seek(10 * consensus.Second) })
+	whatIfNotice(p).Close()
+
+	p.Acted(p.Timeline.ShowWholeRun)
+	pagetest.Contains(t, "the notice", p.Notices(), "No service for 11.5 s in all")
+	whatIfNotice(p).Close()
+	pagetest.Expect(t, "it stays once it is closed", strings.Contains(p.NoticeKinds(), "incident"), false)
 }
 
 func TestOrdinaryFaultsRaiseNothing(t *testing.T) {
@@ -88,7 +110,7 @@ func TestAClosedForecastStaysClosed(t *testing.T) {
 	pagetest.Expect(t, "the notices", p.NoticeKinds(), "")
 
 	p.JumpTo(6 * consensus.Second)
-	pagetest.Contains(t, "the notice during the outage", p.Notices(), "Long outage")
+	pagetest.Contains(t, "the notice during the outage", p.Notices(), "No service for")
 }
 
 func TestAShortOutageIsForecastOnlyInAnOpenedScript(t *testing.T) {

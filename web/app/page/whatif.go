@@ -1,6 +1,7 @@
 package page
 
 import (
+	"parley/consensus"
 	"parley/consensus/lab/whatif/result"
 	"parley/web/app/player"
 	"parley/web/render/picture/timeline"
@@ -11,8 +12,9 @@ import (
 // dismissal is a reminder that the visitor has closed. It takes both another action and another incident to bring it back,
 // because a run under load may have one anomaly after another.
 type dismissal struct {
-	incident narrate.Incident
-	script   string
+	at         consensus.Time // of its incident
+	script     string
+	isWholeRun bool // it was about the whole run, which is news even after a single incident was closed
 }
 
 // OffersWhatIf reports whether the notices of a side ask what would have prevented an incident. A figure has no space for
@@ -22,8 +24,13 @@ func (p *Page) OffersWhatIf(s *player.Side) bool {
 }
 
 // LastIncident returns what last went wrong on a side. Downtime counts only in the playground, and only if safety is intact.
+// Beside the overview of the whole run, it is summed up as in the story.
 func (p *Page) LastIncident(s *player.Side) (incident narrate.Incident, ok bool) {
-	if incident, ok = narrate.LastIncident(&s.Run, s.Cursor); !ok && p.OffersWhatIf(s) {
+	switch incident, ok = narrate.LastIncident(&s.Run, s.Cursor); {
+	case ok || !p.OffersWhatIf(s):
+	case p.Timeline.ShowsWholeRun():
+		incident, ok = narrate.FirstFinding(&s.Run, s.Cursor)
+	default:
 		incident, _, ok = narrate.LastDowntime(&s.Run, s.Cursor)
 	}
 	return incident, ok
@@ -71,10 +78,12 @@ func (p *Page) Reminder(s *player.Side) (incident narrate.Incident, ok bool) {
 	}
 	incident, ok = p.LastIncident(s)
 	closed := &p.dismissed[s.Number]
-	if !ok && (s.Run.AllResponsesChecked() || s.Cursor.T < closed.incident.T) { // see Alarm
+	if !ok && (s.Run.AllResponsesChecked() || s.Cursor.T < closed.at) { // see Alarm
 		*closed = dismissal{}
 	}
-	return incident, ok && incident != closed.incident && s.Script != closed.script
+
+	isSame := closed.script != "" && (incident.T == closed.at || s.Script == closed.script)
+	return incident, ok && (!isSame || p.Timeline.ShowsWholeRun() && !closed.isWholeRun)
 }
 
 // AskWhatIf replays the focused run with the settings that were just changed, or else with each single change.

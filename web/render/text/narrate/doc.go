@@ -7,6 +7,7 @@
 //	announcement.go  what a screen reader says after a step
 //	violation.go     violated guarantees; trap.go: plugin crashes; incident.go: the latest thing that went wrong
 //	downtime.go      outages, and the settings that may explain them
+//	notice.go        the downtime that the page reports
 //	byzantine.go     lies, and whether the cluster tolerates them
 //	service.go       paused clients and the external service
 //

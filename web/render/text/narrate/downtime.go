@@ -21,43 +21,6 @@ func Seconds(d consensus.Duration) string { return availability.Seconds(d) }
 // Moment formats the beginning of an outage as the story does: "6.0 s".
 func Moment(t consensus.Time) string { return availability.Moment(t) }
 
-// LastDowntime returns the latest long outage before the cursor, or else the latest deposition of a working leader. news
-// is a sentence for as long as that lasts. Lessons and summaries rely on [LastIncident] being about safety alone.
-func LastDowntime(run *view.Run, at view.Cursor) (last Incident, news string, ok bool) {
-	findings := run.Findings(0, at)
-	outage, hasOutage := slices.DeleteFunc(slices.Clone(findings), func(f availability.Finding) bool { return !f.IsLong }).Last(availability.FoundOutage)
-	deposition, wasDeposed := findings.Last(availability.FoundDeposition)
-	deposedAt, isReplaced := deposition.From, !deposition.Ongoing
-
-	switch {
-	case outage.Ongoing:
-		news = run.Lang.Get("status.outage", "time", Moment(outage.From))
-	case wasDeposed && !isReplaced:
-		news = run.Lang.Get("status.just-deposed")
-	}
-
-	switch {
-	case hasOutage:
-		return Incident{outage.From, run.Lang.Get("incident.outage", "time", Moment(outage.From))}, news, true
-	case wasDeposed:
-		return Incident{deposedAt, run.Lang.Get("incident.deposed", "time", Moment(deposedAt))}, news, true
-	}
-	return Incident{}, "", false
-}
-
-// DowntimeAhead returns a sentence about a long outage or a deposition between a moment and the end of a run, or "".
-// If the run is new to the visitor, a short outage counts too.
-func DowntimeAhead(run *view.Run, now consensus.Time, end view.Cursor, isNew bool) string {
-	findings := run.Findings(0, end)
-	if slices.ContainsFunc(findings.Of(availability.FoundOutage), func(f availability.Finding) bool { return f.To > now && (isNew || f.IsLong) }) {
-		return run.Lang.Get("incident.outage.ahead")
-	}
-	if last, ok := findings.Last(availability.FoundDeposition); ok && last.From > now {
-		return run.Lang.Get("incident.deposed.ahead")
-	}
-	return ""
-}
-
 // DescribeFindings returns the sentences of the story and of a picture's heading about findings that end at the cursor: the
 // outages, the cause of the longest, and then the rest.
 func DescribeFindings(run *view.Run, at view.Cursor, findings view.Findings) (sentences []string) {

@@ -13,6 +13,9 @@ import (
 type Incident struct {
 	T    consensus.Time
 	Text string // a few words, with the time
+
+	IsOngoing bool // it is a downtime that lasts, so Text may change with every moment
+	IsOver    bool // it is an outage that has ended
 }
 
 // LastIncident returns the latest incident before the cursor, if there is one.
@@ -36,7 +39,7 @@ func DescribeIncidents(run *view.Run, at view.Cursor) (sentences []string) {
 // incidents returns at most one each of the absent writes, the violations and the anomalies before the cursor.
 func incidents(run *view.Run, at view.Cursor) (list []Incident) {
 	consider := func(t consensus.Time, key string, args ...string) {
-		list = append(list, Incident{t, run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)})
+		list = append(list, Incident{T: t, Text: run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)})
 	}
 
 	if reports := run.AbsentWrites(at.Events); len(reports) > 0 {
