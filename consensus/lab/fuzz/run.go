@@ -174,7 +174,7 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 		end := script.Duration
 		if isCalm {
 			batchSize = calmEventsPerCheck
-			end = min(end, world.Now()+monitor.Timeout())
+			end = min(end, world.Now()+monitor.WaitUnit())
 		} else if seeks&seekStalls != 0 {
 			end = min(end, script.Actions[len(script.Actions)-1].At+1)
 		}
@@ -197,7 +197,7 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 			script.Actions = world.Actions()
 		default:
 			seeks &^= repairIfNeeded
-			isLast = monitor.IsServing() || world.Now() > monitor.CalmAt+calmTimeouts*monitor.Timeout()
+			isLast = monitor.IsServing() || world.Now() > monitor.CalmAt+calmTimeouts*monitor.WaitUnit()
 		}
 	}
 
@@ -258,7 +258,7 @@ func (r *runResult) checkEnd(world *sim.World, checks *verdict.Monitor, script s
 	if r.recovery.Violation != "" && seeks&seekViolations != 0 {
 		// A replay does not show the probe, so it is better if the run's own clients reproduce the violation.
 		longer := script
-		longer.Duration = min(world.Now()+r.recovery.Waited+calmTimeouts*monitor.Timeout(), scenario.RunMax)
+		longer.Duration = min(world.Now()+r.recovery.Waited+calmTimeouts*monitor.WaitUnit(), scenario.RunMax)
 		if again, err := runScript(longer, seekViolations); err == nil && again.finding != nil {
 			return again.finding
 		}

@@ -24,7 +24,7 @@ func (m *Monitor) examine(underLoad bool) (v Verdict, latency consensus.Duration
 	switch {
 	case v.Outcome == Stalled:
 		v.Outcome, causes = x.diagnose()
-	case v.Outcome == Unknown && p.fork.Now()-p.progressAt >= p.Timeout():
+	case v.Outcome == Unknown && p.fork.Now()-p.progressAt >= p.WaitUnit():
 		// Long timeouts use up the budget early, but more waiting would not bring back a missing quorum.
 		p.forgetDamage()
 		if c := p.suspect(); c.isCertain() {

@@ -160,7 +160,7 @@ func replayLink(t *testing.T, script scenario.Script, end consensus.Time) trace.
 // Suspended timers have had no chance to depose a leader, however long ago the last move was.
 func TestManualProbeLetsTimersRunFirst(t *testing.T) {
 	m := play(t, "nodes 3; for 60s; at 1s manual")
-	if v := m.Probe(); v.Outcome != Works || v.Waited < m.Timeout() {
-		t.Errorf("%v after %v, want works after at least %v", v, v.Waited, m.Timeout())
+	if v := m.Probe(); v.Outcome != Works || v.Waited < m.WaitUnit() {
+		t.Errorf("%v after %v, want works after at least %v", v, v.Waited, m.WaitUnit())
 	}
 }

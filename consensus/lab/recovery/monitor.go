@@ -11,9 +11,6 @@ import (
 )
 
 const (
-	// timeoutMin is the longest election timeout of the Raft paper. It stands in for the timeout of an engine that counts
-	// ticks.
-	timeoutMin = 300 * consensus.Millisecond
 	// idleTimeoutMax bounds the timeouts of a failover while nobody is waiting for them. A real system's are minutes.
 	idleTimeoutMax = 3 * consensus.Second
 	// roundTripsPerTimeout leaves room for the client's round trip and two phases.
@@ -26,7 +23,7 @@ const (
 
 // Monitor remembers what a probe needs to know about a run: its faults, settings and timers.
 type Monitor struct {
-	// FixedTimeout replaces the longest timer in Timeout if it is not 0. Set it for an engine whose timers cannot be trusted.
+	// FixedTimeout replaces the longest timer in WaitUnit if it is not 0. Set it for an engine whose timers cannot be trusted.
 	FixedTimeout consensus.Duration
 	// CalmAt is when the last disturbance ended, along with the messages and writes that it may have delayed.
 	CalmAt consensus.Time
@@ -163,9 +160,10 @@ func (m *Monitor) forgetDamage() {
 	m.liars = m.liars.Intersect(m.state.NodesWhere(func(n *trace.Node) bool { return n.Lies != nil }))
 }
 
-// Timeout returns the unit in which a probe waits: the longest timer that a node has set, chores aside, but at least 300 ms,
-// any failover timeout, and four round trips between the nodes that are up. See also idleTimeoutMax.
-func (m *Monitor) Timeout() consensus.Duration {
+// WaitUnit returns the unit in which a probe waits: the longest timer that a node has set, chores aside, but at least 300 ms,
+// any failover timeout, and four round trips between the nodes that are up. See also idleTimeoutMax. It errs on the long side, so
+// that no slow recovery is called a stall, whereas the meter's timeout is one that a failover really waits for.
+func (m *Monitor) WaitUnit() consensus.Duration {
 	if m.roundTrip == 0 {
 		up := m.state.NodesWhere(func(n *trace.Node) bool { return n.Up })
 		toClient := m.cluster.Parameter(m.state, scenario.Latency, consensus.None, consensus.None)
@@ -173,7 +171,7 @@ func (m *Monitor) Timeout() consensus.Duration {
 	}
 	timer := m.FixedTimeout
 	if timer == 0 {
-		timer = max(timeoutMin, m.longestTimer, consensus.Duration(m.option(m.cluster.Protocol.Liveness.FailoverTimeout)))
+		timer = max(availability.TimeoutMin, m.longestTimer, consensus.Duration(m.option(m.cluster.Protocol.Liveness.FailoverTimeout)))
 		if timer > idleTimeoutMax && !m.wasDisputed && m.hasUndisputedLeader() {
 			liveness := &m.cluster.Protocol.Liveness
 			timer = min(timer, max(idleTimeoutMax, consensus.Duration(max(m.option(liveness.WaitTimeout), m.option(liveness.ReplicaLag)))))
@@ -208,9 +206,9 @@ func (m *Monitor) Latency(from, to consensus.NodeID) consensus.Duration {
 // ReactionTime returns how long after CalmAt a leader may still serve as if nothing had happened.
 func (m *Monitor) ReactionTime() consensus.Duration {
 	if p := m.cluster.Protocol; m.option(p.Quorum.MinReplicasOption) > 0 { // A leader counts a lost replica for a while.
-		return m.Timeout() + consensus.Duration(m.option(p.Liveness.ReplicaLag))
+		return m.WaitUnit() + consensus.Duration(m.option(p.Liveness.ReplicaLag))
 	}
-	return m.Timeout()
+	return m.WaitUnit()
 }
 
 // HasLoad reports whether the built-in load is on.
@@ -228,7 +226,7 @@ func (m *Monitor) Leaders() consensus.NodeSet {
 
 // IsServing reports whether one of the script's clients got a response more than a timeout after the last disturbance.
 // Earlier responses may come from a leader that is about to be deposed.
-func (m *Monitor) IsServing() bool { return m.respondedAt > m.CalmAt+m.Timeout() }
+func (m *Monitor) IsServing() bool { return m.respondedAt > m.CalmAt+m.WaitUnit() }
 
 // QuorumRemains reports whether the nodes that have not been removed are a quorum, in the committed configuration and in
 // any newer one that a node has.

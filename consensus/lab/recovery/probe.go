@@ -76,7 +76,7 @@ func (m *Monitor) Probe() Verdict {
 	}
 
 	v.Why = m.noteOnClients(latency)
-	isServed := !m.isWaiting || m.IsServing() && m.respondedAt >= m.world.Now()-m.Timeout()
+	isServed := !m.isWaiting || m.IsServing() && m.respondedAt >= m.world.Now()-m.WaitUnit()
 	if !m.HasLoad() || isServed && m.failures == 0 {
 		return v
 	}
@@ -160,7 +160,7 @@ func (p *probe) hasWaited(timeouts int) bool {
 	if p.underLoad && p.failedRequests < timeouts { // A light load takes longer to try every node.
 		return false
 	}
-	return p.fork.Now()-p.progressAt >= consensus.Duration(timeouts+len(p.state.Nodes))*p.Timeout()
+	return p.fork.Now()-p.progressAt >= consensus.Duration(timeouts+len(p.state.Nodes))*p.WaitUnit()
 }
 
 func (p *probe) hasUsableLeader() bool {
@@ -171,7 +171,7 @@ func (p *probe) hasUsableLeader() bool {
 // that serves clients.
 func (p *probe) advance() {
 	if p.underLoad {
-		p.runUntil(p.fork.Now() + p.Timeout())
+		p.runUntil(p.fork.Now() + p.WaitUnit())
 		return
 	}
 	for range p.state.Nodes {
@@ -182,7 +182,7 @@ func (p *probe) advance() {
 	}
 	p.askedAt, p.confirmedBy = p.fork.Now(), consensus.None
 	p.fork.Ask(p.target, p.commands[p.served])
-	p.runUntil(p.askedAt + p.Timeout())
+	p.runUntil(p.askedAt + p.WaitUnit())
 }
 
 // runUntil stops early at a response that counts, or when the budget is spent.
