@@ -1,6 +1,7 @@
 package availability
 
 import (
+	"slices"
 	"testing"
 
 	"parley/consensus"
@@ -98,6 +99,34 @@ func TestOnlyWorkAfterTheFaultEndsAFailover(t *testing.T) {
 		m, w := observeAfterElection(3, 0, apply(5, 1), trace.Event{Kind: trace.Crash, T: 10, Node: 3}, c.event, clientEvent(trace.Response, 1, 30))
 		if got := m.Failover(w.Events); got.FaultAt != 10 || got.ServedAfter != c.want {
 			t.Errorf("%s: got %+v, want it served after %d", name, got, c.want)
+		}
+	}
+}
+
+func TestReadsDoNotShortenTheLongestOutage(t *testing.T) {
+	const step = 100 * consensus.Millisecond
+	for failedWrites, want := range map[int]consensus.Duration{unluckyMax - 1: step, unluckyMax: 20 * step} {
+		m, _ := observeAfterElection(3, 0)
+		m.isRead = func(e *trace.Event) bool { return e.Node == consensus.Client(2) }
+
+		// C2 reads all the time. C1's first writes fail, and its last is served at the end.
+		for i := range 20 {
+			now := consensus.Time(i) * step
+			events := []trace.Event{clientEvent(trace.Invoke, 2, now), clientEvent(trace.Response, 2, now+step)}
+			if i <= failedWrites {
+				events = slices.Insert(events, 0, clientEvent(trace.Invoke, 1, now))
+			}
+			if i < failedWrites {
+				events = append(events, clientEvent(trace.GiveUp, 1, now+step))
+			}
+			for j := range events {
+				m.Observe(&events[j])
+			}
+		}
+		m.Observe(new(clientEvent(trace.Response, 1, 20*step)))
+
+		if got := m.LongestOutage(Window{To: 30 * step, Events: m.eventCount}); got.Duration() != want {
+			t.Errorf("after %d failed writes: got %+v, want a length of %v", failedWrites, got, want)
 		}
 	}
 }

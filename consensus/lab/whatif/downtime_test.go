@@ -67,7 +67,7 @@ func TestAnOutageThatTheScriptCutsOff(t *testing.T) {
 }
 
 func TestAnOutageThatGoesOnIsNotCured(t *testing.T) {
-	checkAdvice(t, reported(t, "an-outage-that-is-not-over"), []string{"back-off-min 50ms | No service"}, "Prevents it")
+	checkAdvice(t, reported(t, "an-outage-that-is-not-over"), []string{"back-off-min 50ms | No write was served"}, "Prevents it")
 
 	// The longer timeout keeps the leader whose disk takes a second.
 	s := parse(reported(t, "a-leader-with-a-slow-disk-stays"))
@@ -102,7 +102,7 @@ func TestDowntimeThatIsNoOutage(t *testing.T) {
 	checkAdvice(t, starved, []string{"C3 got no response for", "while other clients were served"}, "Nothing goes wrong")
 
 	const readOnly = "engine redis\nclients 3\noption min-replicas-to-write 2\npace 20/s\nfor 12s\nat 2s crash n5"
-	checkAdvice(t, readOnly, []string{"No write was served for", "only some reads"}, "got no response")
+	checkAdvice(t, readOnly, []string{"No write was served for 9 s, from 3.0 s to the end"}, "got no response")
 
 	const lagging = "nodes 3\nclients 8\npace 100/s\noption snapshot-every 10\noption snapshot-piece 16\noff raft.retain-entries\nfor 8s\n" +
 		"at 10ms timeout n1\nat 1s crash n3\nat 2s restart n3"
@@ -168,7 +168,7 @@ func TestWhatCountsAsDowntime(t *testing.T) {
 		"one distant node is not":                    {"nodes 3\n" + load + "at 10ms timeout n1\nat 1s latency n3 300ms\nat 3s pause n2 1s", "No service", "Nothing goes wrong"},
 		"no leader is ever elected":                  {"latency 110ms jitter 200ms\n" + load, "No service for 12 s", "Nothing goes wrong"},
 		"a client backs off at the start":            {"nodes 3\npatience 5s\n" + load, "Nothing goes wrong", "No service"},
-		"a leader with a stalled disk does not work": {"nodes 3\n" + load + "at 10ms timeout n1\nat 3s disk n1 30s", "No service for 0.6 s, from 3.0 s | ", "Nothing goes wrong"},
+		"a leader with a stalled disk does not work": {"nodes 3\n" + load + "at 10ms timeout n1\nat 3s disk n1 30s", "No service for 0.6 s, from 3.0 s N1 was behind", "deposed"},
 		"a quorum for no time is none": {
 			"engine zab\n" + load + "at 2s crash n1\nat 3s crash n2\nat 4s crash n3\nat 5s restart n1\nat 5s crash n4\nat 9s restart n2", "No quorum from 4.0 s", "from 5.0 s",
 		},

@@ -30,11 +30,15 @@ func DescribeFindings(run *view.Run, at view.Cursor, findings view.Findings) (se
 		}
 	}
 
-	// A missing quorum and the headline's trouble both cover most of the same outage, and the headline has the system's own words.
 	tell(availability.FoundOutage)
-	if cause := Cause(run, findings.Longest()); cause != "" {
+	cause := Cause(run, findings.Longest())
+	if cause != "" {
 		sentences = append(sentences, cause)
-	} else {
+	}
+
+	// The cause covers the same outage in the system's own words. Beside it, only voters that have changed are news.
+	loss, _ := findings.Last(availability.FoundNoQuorum)
+	if cause == "" || run.Protocol.ChangesMembers() && loss.Quorum.Voters != consensus.FirstNodes(run.Setup.Nodes) {
 		tell(availability.FoundNoQuorum)
 	}
 
