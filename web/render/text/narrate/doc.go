@@ -14,6 +14,7 @@
 // Where things stand, and why:
 //
 //	headline.go      the cluster in one line; headlinedata.go: the progress of client commands
+//	cause.go         the headline that explains an outage; headlinestatus.go: troubles, slow disks and links
 //	leadership.go    what differs between elected, rotating and absent leaders
 //	presenter.go     what a system can say in its own way
 //	reachability.go  why an election cannot succeed; deposed.go: who ended a leader's term

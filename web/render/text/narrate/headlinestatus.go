@@ -5,7 +5,6 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 )
@@ -43,8 +42,8 @@ func clusterStatus(m shape.Moment) Status {
 	quorums := run.Quorums(st)
 	term, id := run.Leader(st)
 	leader := st.Node(id)
-	if leadershipOf(run).changesRoutinely || run.Protocol.Leadership == spec.LeaderNone {
-		leader = nil // it leads only one request or round
+	if !leadershipOf(run).isLasting {
+		leader = nil
 	}
 	areEnough := func(nodes consensus.NodeSet) bool {
 		return quorums.CanDecide(nodes) && (leader == nil || leader.Replicas[consensus.AwaitedReplicas].Minus(nodes).Len() == 0)
@@ -57,7 +56,7 @@ func clusterStatus(m shape.Moment) Status {
 		connected = connectedNodes(m, leader)
 	}
 	slow := blocked.Intersect(connected).Intersect(quorums.Acceptors)
-	isOnlyLeader := leader != nil && slow == consensus.SetOf(id) && run.Protocol.Leadership == spec.LeaderElected
+	isOnlyLeader := leader != nil && slow == consensus.SetOf(id) && leadershipOf(run).isElected
 	if areEnough(connected) && !areEnough(connected.Minus(slow)) && !isOnlyLeader {
 		return Trouble(run.Lang.Count("status.slow-disks", slow.Len(), "names", run.Names(slow)))
 	}
@@ -65,7 +64,7 @@ func clusterStatus(m shape.Moment) Status {
 		return status
 	}
 
-	if blocked.Has(id) && run.Protocol.Leadership == spec.LeaderElected {
+	if blocked.Has(id) && leadershipOf(run).isElected {
 		return Trouble(run.Lang.Get("status.stalled", "node", run.Name(id), "termword", run.TermWord(), "term", run.TermText(term)))
 	}
 	if wait, ok := timeToHear(run, st, leader, consensus.NodeSet{}, areEnough); ok && wait >= slowRoundTrip {
