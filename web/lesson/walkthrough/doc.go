@@ -6,4 +6,5 @@
 //	causes.go       which votes and skipped checks led to the outcome
 //	paxos.go        sentences about ballots and adopted values
 //	summary.go      any run in a screenful, for the command line
+//	turns.go        the turning points of a run under load; plot.go: which of them a summary tells
 package walkthrough
