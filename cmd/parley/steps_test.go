@@ -41,6 +41,10 @@ func TestTheStepsUnderLoadAreTurningPoints(t *testing.T) {
 			"engine kafka; pace 5/s; for 30s; at 2s crash n3; at 5s crash n4; at 12s restart n4; at 20s stop n2",
 			[]string{`  [56]\.\d+ s  N2 rejects .* NOT_ENOUGH_REPLICAS`, ` 2\d\.\d+ s  N4 rejects .* NOT_ENOUGH_REPLICAS`},
 		},
+		"an outage leaves the run few requests": {
+			"engine tendermint; nodes 4; clients 3; patience 5s; pace 1/s; for 40s; at 12s partition n1 n2; at 35s heal all",
+			[]string{`12\.000 s  The network is partitioned`, `35\.000 s  The partition heals`},
+		},
 		"a NameNode takes over": {
 			"engine hdfs; nodes 6; machine files; pace 10/s; for 8s; at 5s crash n2",
 			[]string{`N3 has started its own segment, and is active`},

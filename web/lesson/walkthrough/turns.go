@@ -132,7 +132,7 @@ func weighSynopsis(run *view.Run, end view.Cursor, outages *outages) []turnWeigh
 		isUntroubled = isUntroubled && !isOut && w.weights[k] != turnAction
 		isStarting = isStarting && isUntroubled && e.Kind != trace.Response
 		switch {
-		case isStarting && line.Class < view.ClassFault && w.weights[k] < turnRefusal:
+		case isStarting && line.Class < view.ClassFaultOrRepair && w.weights[k] < turnRefusal:
 			w.weights[k] = 0
 		case isUntroubled && !isStarting:
 			normal[kindOf(e)] += often
@@ -163,7 +163,7 @@ func weighAction(e *trace.Event, class view.Class) turnWeight {
 	switch {
 	case class == view.ClassViolation:
 		return turnHarm
-	case class < view.ClassFault, e.Kind == trace.Boot && e.T == 0:
+	case class < view.ClassFaultOrRepair, e.Kind == trace.Boot && e.T == 0:
 		return 0
 	case e.Kind == trace.Crash && e.Exit() == trace.ExitKilled: // the signal has a line
 		return 0

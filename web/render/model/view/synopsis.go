@@ -13,16 +13,16 @@ type Class uint8
 
 // Classes of lines.
 const (
-	ClassDetail    Class = iota // routine events, such as heartbeats
-	ClassRule                   // a rule fired, and nothing changed that has a class of its own
-	ClassElection               // roles, terms, votes, leaders
-	ClassLog                    // entries
-	ClassCommit                 // entries that are committed, chosen or applied
-	ClassClient                 // requests and answers
-	ClassLoss                   // messages that were lost, duplicated or delayed
-	ClassFault                  // faults and repairs
-	ClassSetting                // parameters, options and rules that were changed
-	ClassViolation              // a broken invariant, or a write that is missing or lost
+	ClassDetail        Class = iota // routine events, such as heartbeats
+	ClassRule                       // a rule fired, and nothing changed that has a class of its own
+	ClassElection                   // roles, terms, votes, leaders
+	ClassLog                        // entries
+	ClassCommit                     // entries that are committed, chosen or applied
+	ClassClient                     // requests and answers
+	ClassLoss                       // messages that were lost, duplicated or delayed
+	ClassFaultOrRepair              // faults and repairs
+	ClassSetting                    // parameters, options and rules that were changed
+	ClassViolation                  // a broken invariant, or a write that is missing or lost
 )
 
 // String returns the name of the class for style sheets.
@@ -85,7 +85,7 @@ func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event, continuesStep boo
 			}
 
 			// After a fault or a changed setting, an attempt that the synopsis already has is news again.
-			if c == ClassFault || c == ClassSetting {
+			if c == ClassFaultOrRepair || c == ClassSetting {
 				clear(x.attemptsInSynopsis)
 			}
 		}
@@ -229,7 +229,7 @@ func (x *Index) addBlockLines(run *Run) (isNotable bool) {
 		// At time 0, one line covers the start of all nodes, so the restart rule gets no line.
 		isInitialStart := b.followsBoot && e.T <= 0 && e.RuleNumber() == x.restartRule
 		if e.Kind == trace.Send {
-			x.addLine(run, int(i), ClassFault)
+			x.addLine(run, int(i), ClassFaultOrRepair)
 		} else if !isRoutineRule(run, e) && !isInitialStart {
 			x.addLine(run, int(i), class)
 		}
@@ -257,15 +257,15 @@ func (x *Index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 	case trace.Duplicate:
 		// The network makes copies when a message is sent. A later copy was made by a person.
 		if original := x.Message(e.OriginalID()); original != nil && run.Event(int(original.SendEvent)-1).T != e.T {
-			return ClassFault
+			return ClassFaultOrRepair
 		}
 	case trace.Delay:
 		if !run.headState.Manual {
-			return ClassFault
+			return ClassFaultOrRepair
 		}
 		x.addBeat(e.T, e.Arrival()) // a release is worth watching, but only its effects get lines
 	case trace.Lie, trace.Byzantine:
-		return ClassFault
+		return ClassFaultOrRepair
 	case trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp:
 		isRefusal := e.Kind == trace.Refuse || e.Kind == trace.GiveUp && (e.Status() == consensus.StatusUnsupported || e.Status() == consensus.StatusUnavailable)
 		if !isRefusal || !x.hasToldReply(run, i) {
@@ -279,13 +279,13 @@ func (x *Index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 		return ClassClient
 	case trace.Boot:
 		if e.T > 0 || IsFirstAfterSetup(run, i) {
-			return ClassFault
+			return ClassFaultOrRepair
 		}
 	case trace.Crash, trace.Signal, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
-		return ClassFault
+		return ClassFaultOrRepair
 	case trace.Partition:
 		if e.Group() == 0 { // only the first group of a partition gets a line
-			return ClassFault
+			return ClassFaultOrRepair
 		}
 	case trace.Clock, trace.Parameter, trace.Option, trace.Switch:
 		if byAction := e.ID > 0; e.T > 0 || i > 0 && byAction {

@@ -73,7 +73,7 @@ const newsLinesMax = 200
 func isLatestNews(run *view.Run, event int, at view.Cursor) bool {
 	since := run.Index.Synopsis[run.Index.SynopsisCountBefore(event):run.Index.SynopsisCountBefore(at.Events)]
 	return len(since) <= newsLinesMax && !slices.ContainsFunc(since, func(l view.SynopsisLine) bool {
-		return l.Class >= view.ClassFault || run.Event(int(l.Event)).Kind == trace.Invoke
+		return l.Class >= view.ClassFaultOrRepair || run.Event(int(l.Event)).Kind == trace.Invoke
 	})
 }
 
