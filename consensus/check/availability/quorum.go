@@ -12,6 +12,7 @@ import (
 type QuorumLoss struct {
 	Voters, Running consensus.NodeSet
 	AreTooFew       bool // otherwise enough voters were running, but could not reach each other
+	Needed          int  // the size of the quorum, if that is more than a majority; otherwise 0
 }
 
 // quorumLoss is a period without a quorum.
@@ -50,7 +51,12 @@ func (m *Meter) describeQuorumLoss() QuorumLoss {
 	latest := slices.MaxFunc(m.state.Nodes, func(a, b trace.Node) int { return int(a.MembersIndex) - int(b.MembersIndex) })
 	quorums := m.cluster.Quorums(m.state, latest.Members)
 	running := m.state.NodesWhere(IsRunning)
-	return QuorumLoss{Voters: quorums.Voters(), Running: running.Intersect(quorums.Voters()), AreTooFew: !quorums.CanDecide(running)}
+
+	loss := QuorumLoss{Voters: quorums.Voters(), Running: running.Intersect(quorums.Voters()), AreTooFew: !quorums.CanDecide(running)}
+	if quorums.DecisionSize > quorums.Acceptors.Len()/2+1 {
+		loss.Needed = quorums.DecisionSize
+	}
+	return loss
 }
 
 // appendQuorumLoss adds the loss of the quorum that covers at least half of an outage, if there is one.

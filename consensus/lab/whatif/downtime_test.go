@@ -162,6 +162,7 @@ func TestSampledOrdinaryRunsGetNoRemedy(t *testing.T) {
 
 func TestWhatCountsAsDowntime(t *testing.T) {
 	const load = "clients 4\npace 20/s\nfor 12s\n"
+	const all = "engine quorum\nnodes 3\noption read-level ALL\noption write-level ALL\n"
 	for name, c := range map[string]struct{ script, want, absent string }{
 		"a last resort is no timeout of a failover":  {"engine hdfs\n" + load + "at 3s crash n4\nat 3s crash n5\nat 10s restart n4", "session-timeout", "Nothing goes wrong"},
 		"a distant majority is a slow network":       {"preset etcd\nnodes 3\npace 2/s\nfor 20s\nat 5s latency n2 300ms\nat 5s latency n3 300ms", "Nothing goes wrong", "No service"},
@@ -169,6 +170,12 @@ func TestWhatCountsAsDowntime(t *testing.T) {
 		"no leader is ever elected":                  {"latency 110ms jitter 200ms\n" + load, "No service for 12 s", "Nothing goes wrong"},
 		"a client backs off at the start":            {"nodes 3\npatience 5s\n" + load, "Nothing goes wrong", "No service"},
 		"a leader with a stalled disk does not work": {"nodes 3\n" + load + "at 10ms timeout n1\nat 3s disk n1 30s", "No service for 0.6 s, from 3.0 s N1 was behind", "deposed"},
+		"a majority that runs is no lost quorum": {
+			all + load + "at 3s crash n3", "From 3.0 s, a write needed 3 of 3 nodes, with only 2 running (N1, N2, but not N3)", "No quorum",
+		},
+		"nor is one that is connected": {
+			all + load + "at 3s partition n3", "From 3.0 s, a write needed 3 of 3 nodes, but too few could reach each other", "No quorum",
+		},
 		"a quorum for no time is none": {
 			"engine zab\n" + load + "at 2s crash n1\nat 3s crash n2\nat 4s crash n3\nat 5s restart n1\nat 5s crash n4\nat 9s restart n2", "No quorum from 4.0 s", "from 5.0 s",
 		},
