@@ -92,3 +92,11 @@ func TestOnlyUnderLoadDoTheFindingsComeFirst(t *testing.T) {
 		t.Errorf("a story without load has a mark:\n%s", story.stdout)
 	}
 }
+
+func TestADozenScriptedRequestsAreNoLoad(t *testing.T) {
+	script := "nodes 3; for 3s"
+	for i := range 12 {
+		script += fmt.Sprintf("; at %dms request c1: set a %d", 500+100*i, i)
+	}
+	storyOf(script).mustMatch(t, statusOK, fmt.Sprintf(`\(%d of \d+ steps\)`, summaryLinesMax))
+}
