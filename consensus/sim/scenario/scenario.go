@@ -39,13 +39,16 @@ import (
 
 // Setup is what a run starts from. Defaults gives a Setup that works.
 type Setup struct {
-	Engine        string   // name of a registered algorithm: "raft"
-	File          uint64   // the digest of the file of a plugin; 0 for all others
-	EarlierEpochs Epochs   // the epochs with which an old recording was made; zero: the current epochs
-	Machine       string   // name of a replicated state machine: "kv"
-	Nodes         int      // 1 to NodesMax; the page offers 1 to 10
-	Clients       int      // 0 to ClientsMax
-	ClientNames   []string // what the first clients are called; they do not affect the run
+	Engine        string             // name of a registered algorithm: "raft"
+	File          uint64             // the digest of the file of a plugin; 0 for all others
+	EarlierEpochs Epochs             // the epochs with which an old recording was made; zero: the current epochs
+	Machine       string             // name of a replicated state machine: "kv"
+	Nodes         int                // 1 to NodesMax; the page offers 1 to 10
+	Clients       int                // 0 to ClientsMax
+	ClientNames   []string           // what the first clients are called; they do not affect the run
+	Hosts         []string           // what the first nodes are called; they do not affect the run
+	Starts        consensus.Duration // the time of day at which the run starts, since midnight; it does not affect the run
+	HasStart      bool               // Starts is given; midnight is a valid start
 	Seed          uint64
 	Parameters    Parameters                  // the initial values for all links and nodes
 	Options       []Option                    // engine options that differ from their defaults
@@ -85,6 +88,22 @@ func (s *Setup) ClientName(id consensus.NodeID) string {
 		return s.ClientNames[id-consensus.ClientFirst]
 	}
 	return ""
+}
+
+// HostName returns the name that the setup gives a node, or "".
+func (s *Setup) HostName(id consensus.NodeID) string {
+	if id.IsNode() && int(id) <= len(s.Hosts) {
+		return s.Hosts[id-1]
+	}
+	return ""
+}
+
+// Day is the time after which the times of day repeat.
+const Day = 24 * 3600 * consensus.Second
+
+// TimeOfDay returns the time since midnight at a moment of the run. It returns false if the setup has no start.
+func (s *Setup) TimeOfDay(t consensus.Time) (consensus.Duration, bool) {
+	return (s.Starts + t) % Day, s.HasStart
 }
 
 // Settings returns the settings that the engines start with. It skips options and rules that p does not have.
