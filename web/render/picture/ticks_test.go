@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/web/render/model/view"
 )
 
 func TestTicksAreRoundAndApart(t *testing.T) {
@@ -22,7 +23,7 @@ func TestTicksAreRoundAndApart(t *testing.T) {
 		{12_500_000, 500 * consensus.Microsecond, "12.5"}, {12_050_000, 50 * consensus.Microsecond, "12.05"},
 		{12_005_000, 5 * consensus.Microsecond, "12.005"},
 	} {
-		if got := TickLabel(c.t, c.step); got != c.want {
+		if got, _ := TickLabel(&view.Run{}, c.t, c.step, c.t); got != c.want {
 			t.Errorf("TickLabel(%d, %d) = %q, want %q", c.t, c.step, got, c.want)
 		}
 	}

@@ -163,8 +163,8 @@ func (sc *Scrubber) drawTimes(l *display.List, theme *display.Theme, run *view.R
 	step := picture.TickStep(m.CompressedEnd, sc.stripWidth, tickGapMin)
 	nextLabelX := 0.
 	for compressed := consensus.Time(0); compressed <= m.CompressedEnd; compressed += step {
-		t := picture.FirstTickFrom(m.Scale.Expand(compressed), step)
-		text := picture.TickLabel(t, step)
+		t := picture.FirstTickFrom(run, m.Scale.Expand(compressed), step)
+		text, _ := picture.TickLabel(run, t, step, m.Scale.Expand(m.CompressedEnd))
 		x := sc.xOfMoment(t)
 		halfWidth := display.TextWidth(text, fontSize, display.Mono) / 2
 		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Compress(t) <= m.CompressedEnd {
