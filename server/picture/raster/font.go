@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 
 	"golang.org/x/image/font"
 	"golang.org/x/image/font/gofont/gobold"
@@ -18,6 +19,7 @@ import (
 	"golang.org/x/image/font/opentype"
 	"golang.org/x/image/font/sfnt"
 	"golang.org/x/image/math/fixed"
+	"golang.org/x/text/unicode/norm"
 )
 
 // typeface selects the font of a text.
@@ -127,14 +129,31 @@ func pickSimplifiedChinese(collection *opentype.Collection) *sfnt.Font {
 }
 
 // HasGlyphs reports whether each character of a text is in one of the fonts.
-func HasGlyphs(text string) bool {
+func HasGlyphs(text string) bool { return MissingGlyphs(text) == "" }
+
+// MissingGlyphs returns the characters of a text that no font has, each once. A picture leaves them out.
+func MissingGlyphs(text string) (missing string) {
 	var b sfnt.Buffer
-	for _, c := range text {
-		if fontOf(&b, c, typeface{}) == nil {
-			return false
+	for _, c := range drawable(text) {
+		if fontOf(&b, c, typeface{}) == nil && !strings.ContainsRune(missing, c) {
+			missing += string(c)
 		}
 	}
-	return true
+	return missing
+}
+
+// drawable returns a text that looks the same, in characters that fonts have: accents are joined with their letters, all
+// spaces are plain ones, and invisible characters are dropped.
+func drawable(text string) string {
+	return strings.Map(func(c rune) rune {
+		switch {
+		case unicode.In(c, unicode.Cf, unicode.Variation_Selector):
+			return -1
+		case unicode.IsSpace(c):
+			return ' '
+		}
+		return c
+	}, norm.NFC.String(text))
 }
 
 // fontOf returns the font that has a character, or nil.
@@ -167,7 +186,7 @@ type faceKey struct {
 
 // eachGlyph calls visit with each character and its face. It skips characters that no font has.
 func (w *textDrawer) eachGlyph(text string, size float64, style typeface, visit func(font.Face, rune)) {
-	for _, c := range text {
+	for _, c := range drawable(text) {
 		glyphFont := fontOf(&w.buffer, c, style)
 		if glyphFont == nil {
 			continue

@@ -43,7 +43,11 @@ func (s Size) CheckForPNG() error {
 
 // describePicture returns the title and the colors of a picture.
 func describePicture(s *view.Scene, scheme display.Scheme, timeLabel string) display.Document {
-	return display.Document{Title: s.Run.Protocol.Title + ", " + timeLabel, Scheme: scheme}
+	title := s.Run.Protocol.Title + ", " + timeLabel
+	if s.TimelineTexts != nil && s.TimelineTexts.Title != "" {
+		return display.Document{Title: s.TimelineTexts.Title, Description: title, Scheme: scheme}
+	}
+	return display.Document{Title: title, Scheme: scheme}
 }
 
 // Picture returns one of scene.Pictures as a standalone SVG file. The timeline and the message flow show the scene's time
@@ -61,14 +65,14 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
 }
 
-// TimelineForPrint returns the scene and the size of a file that has only the timeline of a time range, with the captions of
-// the markers. The picture is as high as its contents need if size has no height, or too little.
-func TimelineForPrint(s view.Scene, r Range, markers []scenario.Marker, size Size) (view.Scene, Size) {
+// TimelineForPrint returns the scene and the size of a file that has only the timeline of a time range, with the title and
+// the captions. The picture is as high as its contents need if size has no height, or too little.
+func TimelineForPrint(s view.Scene, r Range, notes Annotations, size Size) (view.Scene, Size) {
 	s.TimelineStart, s.TimelineSpan = r.From, max(r.Until-r.From, consensus.Millisecond)
 	s.Cursor, s.Frontier = s.Run.CursorAt(r.Until), r.Until // so the whole range is drawn as past
-	s.TimelineMarkers = &markers
+	s.TimelineMarkers = &notes.Markers
 
-	size.H = timeline.PrepareForPrint(&s, size.W, size.H)
+	size.H = timeline.PrepareForPrint(&s, notes.Title, size.W, size.H)
 	return s, size.clamped()
 }
 

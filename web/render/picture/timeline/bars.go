@@ -12,6 +12,13 @@ type bar struct {
 	ink         display.RGBA
 	texts       []string // the first that fits is shown
 	sign        status   // isDown and isPaused have a sign that stands in for the text
+	key         string   // names the text that explains its kind below a file
+}
+
+// barKey is a kind of bar that a drawing has.
+type barKey struct {
+	text      string // see bar.key
+	isLabeled bool   // one of these bars has words that explain it
 }
 
 // extent returns where the visible part of a period is, if it has one.
@@ -51,7 +58,9 @@ func (d *drawing) drawBars(y float64) {
 		if width >= labeledWidthMin {
 			left, right = widestUncovered(b, d.bars[i+1:])
 		}
-		if style, text := d.barLabel(b.texts, right-left); text != "" {
+		style, text := d.barLabel(b.texts, right-left)
+		d.noteKey(b, text)
+		if text != "" {
 			style.Fill = b.ink
 			d.Label(style, (left+right-1)/2, y+float64(style.FontSize)*.35, text)
 		} else {
@@ -59,6 +68,27 @@ func (d *drawing) drawBars(y float64) {
 		}
 	}
 	d.bars = d.bars[:0]
+}
+
+// noteKey records that a bar has been drawn with a text, which may be empty.
+func (d *drawing) noteKey(b *bar, text string) {
+	const electionWidthMin = 3 // every run has elections, and a short one is only the edge of the leader's bar
+	if b.key == "" || b.sign == isCandidate && b.right-b.left < electionWidthMin {
+		return
+	}
+
+	keys, i := &d.frame.keys, 0
+	for i < len(*keys) && (*keys)[i].text != b.key {
+		i++
+	}
+	if i == len(*keys) {
+		*keys = append(*keys, barKey{text: b.key})
+	}
+
+	// The shorter texts of a solid bar are mere numbers.
+	if isSolid := b.style.Stroke == 0; text == b.texts[0] || text != "" && !isSolid {
+		(*keys)[i].isLabeled = true
+	}
 }
 
 // labeledWidthMin is the width below which no text fits in a bar.

@@ -31,20 +31,22 @@ func isOverview(s *view.Scene) bool {
 type frame struct {
 	w         float64
 	findings  view.Findings
-	headline  []string // these lines stand above a file
+	title     []string // these lines stand above a file
+	headline  []string
 	sentences []string
 	notes     []note
 	notesTop  float64
 	rowCount  int
 	legend    []legendLine
+	keys      []barKey // of the bars that have been drawn
 }
 
 // Sizes in pixels.
 const (
-	headlineFontSize, headlineHeight = 15, 20.
-	framedLaneHeightMin              = 16.
-	printedLaneHeight                = 30.
-	printedMargin                    = 18. // on the right, for the last time
+	titleFontSize, titleHeight = 15, 20.
+	framedLaneHeightMin        = 16.
+	printedLaneHeight          = 30.
+	printedMargin              = 18. // on the right, for the last time
 )
 
 // layOut sets the axes and the frame for a surface of w by h pixels. It returns the height of all but the lanes.
@@ -71,7 +73,7 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 	}
 	f.findings = s.Run.Findings(a.Start, at)
 	if s.TimelineTexts != nil {
-		a.headerHeight = f.write(s.TimelineTexts.Heading)
+		a.headerHeight = f.write(s.TimelineTexts.Title, s.TimelineTexts.Heading)
 	}
 
 	// The lanes come first. The notes then take what they need, and the legend gets the rest.
@@ -94,25 +96,34 @@ func (d *Timeline) layOut(w, h float64, s *view.Scene) float64 {
 	return a.headerHeight + 8 + a.timeAxisHeight + legendHeight
 }
 
-// write sets the lines above a file, and returns their height.
-func (f *frame) write(sentences []string) (height float64) {
+// write sets the lines above a file, and returns their height. Without a title, the first sentence takes its place.
+func (f *frame) write(title string, sentences []string) (height float64) {
 	if len(sentences) == 0 {
 		return timelineHeaderHeight
 	}
 
-	f.headline = wrap(sentences[0], f.w/display.BoldWidthFactor, headlineFontSize)
+	if title == "" {
+		title = sentences[0]
+	} else {
+		f.headline = wrap(sentences[0], f.w/display.BoldWidthFactor, textFontSize)
+	}
+	f.title = wrap(title, f.w/display.BoldWidthFactor, titleFontSize)
 	for _, sentence := range sentences[1:] {
 		f.sentences = append(f.sentences, wrap(sentence, f.w, textFontSize)...)
 	}
-	return 16 + headlineHeight*float64(len(f.headline)) + lineHeight*float64(len(f.sentences))
+	return 16 + titleHeight*float64(len(f.title)) + lineHeight*float64(len(f.headline)+len(f.sentences))
 }
 
 // drawFrame draws the texts above the lanes, the notes and the legend.
 func (d *drawing) drawFrame() {
 	y, width := 2., d.frame.w-picture.RowNameX
+	for _, line := range d.frame.title {
+		y += titleHeight
+		d.Label(display.Style{Fill: d.Text, FontSize: titleFontSize, Bold: true}.Within(line, width), picture.RowNameX, y, line)
+	}
 	for _, line := range d.frame.headline {
-		y += headlineHeight
-		d.Label(display.Style{Fill: d.Text, FontSize: headlineFontSize, Bold: true}.Within(line, width), picture.RowNameX, y, line)
+		y += lineHeight
+		d.Label(display.Style{Fill: d.Text, FontSize: textFontSize, Bold: true}.Within(line, width), picture.RowNameX, y+2, line)
 	}
 	for _, line := range d.frame.sentences {
 		y += lineHeight

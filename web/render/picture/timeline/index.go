@@ -5,7 +5,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/faults"
 	"parley/web/render/model/view"
+	"parley/web/render/text/narrate"
 )
 
 // EventIndex holds what the timeline needs beyond a Run: when each node changed its role or term, and which messages were in
@@ -25,7 +27,7 @@ type EventIndex struct {
 	nodePeriods [consensus.NodesMax]nodePeriods // by NodeID-1
 	everInSync  consensus.NodeSet
 	responses   moments
-	changeIndex
+	changes     faults.Index
 }
 
 // nodeChange is the state of a node from a moment on.
@@ -74,11 +76,7 @@ func (x *EventIndex) addEvent(e *trace.Event, i int) {
 		}
 	}
 
-	switch e.Kind {
-	case trace.Cut, trace.Heal, trace.Partition, trace.Parameter, trace.Option, trace.Switch, trace.Clock, trace.Byzantine,
-		trace.Pause, trace.Wake, trace.Operate, trace.Refused, trace.Wipe:
-		x.addClusterChange(e, i)
-	}
+	narrate.AddToFaults(&x.changes, x.run, i)
 	if e.Node.IsNode() {
 		x.addToPeriods(e, i)
 	}

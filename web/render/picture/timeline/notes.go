@@ -6,6 +6,9 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/faults"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
@@ -26,7 +29,8 @@ const (
 )
 
 type note struct {
-	period
+	period                 // from its first beginning to its last end
+	times  []faults.Period // more than one if it repeats
 	kind   noteKind
 	text   string
 	number int // from 1; 0 if the text itself is shown
@@ -46,20 +50,47 @@ const (
 const labeledRowsMax = 6
 
 // notesOf returns the notes of a scene from a moment up to a cursor, in the order of time.
-func (x *EventIndex) notesOf(s *view.Scene, from consensus.Time, at view.Cursor) []note {
-	changes := x.changeNotes(from, at)
-	if s.TimelineMarkers == nil {
-		return changes
+func (x *EventIndex) notesOf(s *view.Scene, from consensus.Time, at view.Cursor) (notes []note) {
+	var captions []note
+	if s.TimelineMarkers != nil {
+		for _, c := range playback.Subtitles(s.Run.Lang, *s.TimelineMarkers, from, at.T) {
+			i := slices.IndexFunc(captions, func(n note) bool { return n.text == c.Text })
+			if i < 0 {
+				i, captions = len(captions), append(captions, note{kind: noteCaption, text: c.Text})
+			}
+			captions[i].times = append(captions[i].times, faults.Period{From: c.At, To: c.At})
+		}
 	}
 
-	var notes []note
-	for _, c := range playback.Subtitles(s.Run.Lang, *s.TimelineMarkers, from, at.T) {
-		for len(changes) > 0 && changes[0].from <= c.At {
-			notes, changes = append(notes, changes[0]), changes[1:]
+	for _, f := range x.changes.Between(from, at.T, at.Events) {
+		for len(captions) > 0 && captions[0].times[0].From < f.Periods[0].From {
+			notes, captions = append(notes, captions[0]), captions[1:]
 		}
-		notes = append(notes, note{period: period{from: c.At, to: c.At}, kind: noteCaption, text: c.Text})
+		i := f.Events[0]
+		notes = append(notes, note{period: period{event: i}, times: f.Periods, kind: kindOfChange(s.Run.Event(i)), text: narrate.FaultLabel(s.Run, &f)})
 	}
-	return append(notes, changes...)
+	notes = append(notes, captions...)
+
+	for i := range notes {
+		n := &notes[i]
+		if n.from, n.to = n.times[0].From, n.times[len(n.times)-1].To; len(n.times) > 1 {
+			text := strings.TrimSuffix(n.text, s.Run.Lang.Get("list.stop"))
+			n.text = s.Run.Lang.Get("overview.repeats", "what", text, "n", strconv.Itoa(len(n.times)))
+		}
+	}
+	return notes
+}
+
+func kindOfChange(e *trace.Event) noteKind {
+	switch e.Kind {
+	case trace.Operate, trace.Refused, trace.Option, trace.Switch:
+		return noteAction
+	case trace.Parameter:
+		if p := scenario.Parameter(e.Setting()); p == scenario.Pace || p == scenario.Patience {
+			return noteAction
+		}
+	}
+	return noteFault
 }
 
 // arrangeNotes puts notes into rows, and returns the number of rows. If that exceeds rowsMax, it tries numbers instead.
@@ -81,8 +112,13 @@ func (a *axes) packNotes(notes []note, isTight bool) (rowCount int) {
 		left, right := a.x(max(n.from, a.Start)), a.x(n.to)
 		width := display.Style{FontSize: noteFontSize}.WidestWidth(n.text) + 8
 
+		inside := right - left
+		if len(n.times) > 1 { // a text would hide the repetitions
+			inside = 0
+		}
+
 		n.number = 0
-		if n.kind == noteCaption || isTight && width > right-left || width > max(left-a.gutter, right-left, a.w-right) {
+		if n.kind == noteCaption || isTight && width > inside || width > max(left-a.gutter, inside, a.w-right) {
 			numberCount++
 			n.number, width = numberCount, numberWidth
 		}
@@ -90,7 +126,7 @@ func (a *axes) packNotes(notes []note, isTight bool) (rowCount int) {
 		switch {
 		case n.kind == noteCaption:
 			n.labelX = min(left-width/2, a.w-width)
-		case width <= right-left:
+		case width <= inside:
 			n.labelX = left
 		case right+width <= a.w:
 			n.labelX = right
@@ -162,20 +198,6 @@ func (d *Timeline) legendOf(s *view.Scene) (lines []legendLine) {
 	return lines
 }
 
-// wrap breaks a text into lines that leave a margin within a width. A number stays with its unit.
-func wrap(text string, width, fontSize float64) []string {
-	const noBreakSpace = "\u00a0"
-	for digit := '0'; digit <= '9'; digit++ {
-		text = strings.ReplaceAll(text, string(digit)+" s", string(digit)+noBreakSpace+"s")
-	}
-
-	lines := display.Wrap(text, width-2*picture.RowNameX, fontSize, display.Sans)
-	for i := range lines {
-		lines[i] = strings.ReplaceAll(lines[i], noBreakSpace, " ")
-	}
-	return lines
-}
-
 // hueOf returns the hue of a note; see display.Theme.ColorsOfHue.
 func hueOf(n *note) int {
 	if n.kind == noteFault {
@@ -189,26 +211,53 @@ func (d *drawing) drawNotes() {
 	for i := range d.frame.notes {
 		n := &d.frame.notes[i]
 		color, _ := d.ColorsOfHue(hueOf(n))
-		left := d.x(max(n.from, d.Start))
-		width := max(2, d.x(n.to)-left)
 		if n.row >= d.frame.rowCount {
-			d.Rect(display.Style{Fill: color}, left, d.headerHeight, width, 2, 0)
+			for _, p := range n.times {
+				left, width, _ := d.extent(p.From, p.To)
+				d.Rect(display.Style{Fill: color}, left, d.headerHeight, max(2, width), 2, 0)
+			}
 			continue
 		}
 
 		y := d.frame.notesTop + (float64(n.row)+.5)*noteRowHeight
-		if n.from == n.to {
-			d.Line(display.Style{Stroke: color.WithAlpha(.5), Width: 1}, left, d.headerHeight, left, d.h-d.timeAxisHeight)
-		}
+		d.drawTimesOfNote(n, y)
 		if n.kind != noteCaption {
-			d.Rect(display.Style{Fill: color.WithAlpha(.14), Stroke: color, Width: 1}, left, y-8, width, 16, min(3, width/2))
 			d.eventMarks = append(d.eventMarks, eventMark{n.event, display.Pt(n.labelX+numberWidth/2, y)})
 		}
 
 		if n.number > 0 {
 			d.drawNumber(n, display.Pt(n.labelX+numberWidth/2, y))
 		} else {
-			d.Label(display.Style{Fill: d.TextOfHue(hueOf(n)), FontSize: noteFontSize}, n.labelX+5, y+4, n.text)
+			style, x := display.Style{Fill: d.TextOfHue(hueOf(n)), FontSize: noteFontSize}, n.labelX+5
+			if left := d.x(max(n.from, d.Start)); n.labelX < left { // it ends at its bar, however narrow the reader's font is
+				style.Align, x = display.End, left-5
+			}
+			d.Label(style, x, y+4, n.text)
+		}
+	}
+}
+
+// drawTimesOfNote draws a bar for each time at which a note holds, at most one for each pixel. A line joins them.
+func (d *drawing) drawTimesOfNote(n *note, y float64) {
+	color, _ := d.ColorsOfHue(hueOf(n))
+	thin := display.Style{Stroke: color.WithAlpha(.5), Width: 1}
+	if len(n.times) > 1 && n.kind != noteCaption {
+		d.Line(thin, d.x(max(n.from, d.Start)), y, d.x(n.to), y)
+	}
+
+	nextX := 0.
+	for _, p := range n.times {
+		left, width, _ := d.extent(p.From, p.To)
+		if width = max(2, width); left+width < nextX {
+			continue
+		}
+		nextX = left + width + 1
+
+		if p.From == p.To {
+			d.Line(thin, left, d.headerHeight, left, d.h-d.timeAxisHeight)
+		}
+		if n.kind != noteCaption {
+			d.Rect(display.Style{Fill: color.WithAlpha(.14), Stroke: color, Width: 1}, left, y-8, width, 16, min(3, width/2))
 		}
 	}
 }

@@ -45,7 +45,7 @@ func newTimeline() *Timeline { return &Timeline{EventIndex: new(EventIndex)} }
 // printedTexts returns the texts of a file of some width, and checks that all of it lies on its surface.
 func printedTexts(t *testing.T, s view.Scene, w float64) string {
 	t.Helper()
-	h := PrepareForPrint(&s, w, 0)
+	h := PrepareForPrint(&s, "", w, 0)
 	shapes := scenetest.Shapes(t, newTimeline(), w, h, s)
 	scenetest.Check(t, "the overview", shapes, w, h)
 
@@ -68,7 +68,7 @@ func TestAnOverviewIgnoresWhatFollowsTheCursor(t *testing.T) {
 			printed := func(run *view.Run) string {
 				s := overviewScene(run, at, 14*second)
 				if isForPrint {
-					PrepareForPrint(&s, 700, 0)
+					PrepareForPrint(&s, "", 700, 0)
 				}
 				return scenetest.Printed(newTimeline(), s)
 			}

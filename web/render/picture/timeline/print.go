@@ -4,20 +4,21 @@ import (
 	"math"
 	"slices"
 
+	"parley/consensus"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/display"
 	"parley/web/render/text/narrate"
 )
 
 // PrepareForPrint turns a scene into that of a file with a timeline of width w, and returns the file's height. That is the
 // wanted height, unless the texts need more. If none is wanted, the contents decide.
-func PrepareForPrint(s *view.Scene, w, wanted float64) (height float64) {
+func PrepareForPrint(s *view.Scene, title string, w, wanted float64) (height float64) {
 	const ample, detailedHeight = 1e9, 400
-	s.IsForPrint, s.TimelineTexts = true, &view.TimelineTexts{Heading: headingOf(s)}
+	s.IsForPrint, s.TimelineTexts = true, &view.TimelineTexts{Title: s.Run.Lang.Say(title), Heading: headingOf(s)}
 
 	d := Timeline{EventIndex: new(EventIndex)}
-	d.EventIndex.CatchUp(s.Run)
-	d.layOut(w, ample, s)
-	remarks := []string{outageList(s.Run, d.frame.findings.Of(view.FoundOutage)), d.key(s)}
+	display.NewDrawing(display.PanelTheme(s.Dark), func(l *display.List) { d.Draw(l, w, ample, s) }) // shows which bars lack words
+	remarks := []string{outageList(s.Run, d.frame.findings.Of(view.FoundOutage)), d.shortenedHosts(s), d.key(s.Run)}
 	s.TimelineTexts.Remarks = slices.DeleteFunc(remarks, func(text string) bool { return text == "" })
 
 	frameHeight := d.layOut(w, ample, s)
@@ -63,41 +64,42 @@ func headingOf(s *view.Scene) (heading []string) {
 	return append(append(heading, sentences...), narrate.DescribeSetup(run))
 }
 
-// outageList names each outage, if the headline has only summed them up.
+// outageList names the longest outages in the order of time, if the headline has only summed them up.
 func outageList(run *view.Run, outages view.Findings) string {
 	if len(outages) <= narrate.ListedOutagesMax {
 		return ""
 	}
 
-	items := make([]string, len(outages))
+	var items []string
 	for i, o := range outages {
-		items[i] = run.Lang.Get("overview.outages.item", "length", narrate.Seconds(o.Duration()), "time", narrate.Moment(o.From))
+		rank := 0
+		for k, other := range outages {
+			if other.Duration() > o.Duration() || other.Duration() == o.Duration() && k < i {
+				rank++
+			}
+		}
+		if rank < narrate.ListedOutagesMax {
+			items = append(items, run.Lang.Get("overview.outages.item", "length", narrate.Seconds(o.Duration()), "time", narrate.Moment(o.From)))
+		}
 	}
 	return run.Lang.Get("overview.outages", "list", run.Lang.Clauses(items[0], items[1:]...))
 }
 
-// keys explain the bars that are narrower than their words need, in pixels.
-var keys = [statusCount]struct {
-	text  string
-	width float64
-}{
-	isCandidate: {"overview.key.candidate", 60}, isLeader: {"overview.key.leader", 90},
-	isPaused: {"overview.key.paused", 36}, isDown: {"overview.key.down", 28},
+// shortenedHosts gives the whole names of the hosts that are too long for their lanes.
+func (d *Timeline) shortenedHosts(s *view.Scene) (text string) {
+	for i := range d.axes.nodeLaneCount {
+		id := consensus.NodeID(i + 1)
+		if host := s.Run.Setup.HostName(id); d.axes.isOverview && d.axes.hostLabel(s.Run, id) != host {
+			text = s.Run.Lang.Join(text, s.Run.Name(id)+" = "+host+s.Run.Lang.Get("list.stop"))
+		}
+	}
+	return text
 }
 
-// key explains the kinds of bars that an overview has, but that are all too narrow to explain themselves.
-func (d *Timeline) key(s *view.Scene) (text string) {
-	const visibleMin = 3
-	a, run := &d.axes, s.Run
-
-	for kind, key := range keys {
-		widest := 0.
-		for i := range a.nodeLaneCount {
-			for _, p := range d.EventIndex.nodePeriods[i].statuses[kind] {
-				widest = max(widest, a.x(min(p.to, s.Cursor.T))-a.x(max(p.from, a.Start)))
-			}
-		}
-		if a.isOverview && widest >= visibleMin && widest < key.width {
+// key explains the kinds of bars that an overview has drawn, but that were all too narrow to explain themselves.
+func (d *Timeline) key(run *view.Run) (text string) {
+	for _, key := range d.frame.keys {
+		if !key.isLabeled {
 			text = run.Lang.Join(text, run.Lang.Get(key.text, "leader", run.LeaderWord()))
 		}
 	}

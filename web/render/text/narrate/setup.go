@@ -6,17 +6,22 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/faults"
 	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
 
 // DescribeSetup returns a sentence with the algorithm, and the settings in which a run begins differently from the defaults.
-// A preset stands for its options, if that makes the list shorter.
+// What its script sets at time 0 is among them. A preset stands for its options, if that makes the list shorter.
 func DescribeSetup(run *view.Run) string {
-	settings := changedOptions(run, nil)
+	startEvents := run.CountEventsUntil(0)
+	start := run.State(startEvents)
+
+	settings := changedOptions(run, start, nil)
 	for _, preset := range run.Protocol.Presets {
-		if others := changedOptions(run, preset.Values); len(others)+1 < len(settings) {
+		if others := changedOptions(run, start, preset.Values); len(others)+1 < len(settings) {
 			settings = slices.Insert(others, 0, run.Lang.Get("overview.preset", "name", run.Lang.Say(preset.Title)))
 		}
 	}
@@ -26,9 +31,21 @@ func DescribeSetup(run *view.Run) string {
 			settings = append(settings, RuleOff(run, rule))
 		}
 	}
-	for p, value := range run.Setup.Parameters {
+	for p := range run.Setup.Parameters {
+		value := run.Cluster().Parameter(start, scenario.Parameter(p), consensus.None, consensus.None)
 		if value != scenario.ParameterTable[p].Default {
 			settings = append(settings, ParameterSetting(run, scenario.Parameter(p), value))
+		}
+	}
+
+	var changes faults.Index
+	for i := range startEvents {
+		AddToFaults(&changes, run, i)
+	}
+	for _, s := range changes.Settings() {
+		e := run.Event(s.Events[0])
+		if isListed := e.Kind == trace.Option || e.Kind == trace.Parameter && e.Node == consensus.None; !isListed {
+			settings = append(settings, FaultLabel(run, &s))
 		}
 	}
 
@@ -39,15 +56,15 @@ func DescribeSetup(run *view.Run) string {
 	return run.Lang.Get("overview.setup", "algorithm", title, "settings", run.Lang.Clauses(settings[0], settings[1:]...))
 }
 
-// changedOptions describes the options of the setup that differ from those of a preset, or else from their defaults.
-func changedOptions(run *view.Run, preset []spec.PresetValue) (settings []string) {
+// changedOptions describes the options at the start that differ from those of a preset, or else from their defaults.
+func changedOptions(run *view.Run, start *trace.State, preset []spec.PresetValue) (settings []string) {
 	usual := run.Protocol.Defaults()
 	for _, v := range preset {
 		usual[run.OptionIndex(v.Option)] = v.Value
 	}
 
 	for i := range run.Protocol.Options {
-		if value := run.Setup.OptionValue(run.Protocol, run.Protocol.Options[i].Name); value != usual[i] {
+		if value := run.Cluster().Option(start, i); value != usual[i] {
 			settings = append(settings, OptionSetting(run, i, value))
 		}
 	}

@@ -1,0 +1,145 @@
+// Package faults groups the events of a run into the faults that a person would name. The links that are cut and healed together
+// are one fault, and so are its repetitions. What is set at time 0 is a setting, and a return to it is a repair.
+//
+// It covers changes to the network, disks, clocks, options and rules, and what operators do. A node's crash or pause is
+// not among them, because that is a state of the node.
+package faults
+
+import (
+	"math"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// A Fault is one change, with all the times at which it holds.
+type Fault struct {
+	Events  []int    // the numbers of the events that begin it for the first time: one for each of its nodes or links
+	Periods []Period // in the order of time; at least one
+
+	effects []effect
+}
+
+// A Period lasts from a change to its repair. An operation takes no time.
+type Period struct{ From, To consensus.Time }
+
+const notEnded consensus.Time = math.MaxInt64
+
+// change is a fault at one place, for one period.
+type change struct {
+	Period
+	effect
+	event int
+}
+
+// Index follows the events of a run. The zero value is ready to use.
+type Index struct {
+	settings []change
+	changes  []change // in the order of their beginnings
+	lasting  []int    // the indexes of the changes that have not ended
+}
+
+// Add takes e, which is event number i, and ignores it if it changes nothing. Of a parameter, an option or a rule,
+// matchesSetup says whether e gives it the value that it has in the run's setup.
+func (x *Index) Add(e *trace.Event, i int, matchesSetup bool) {
+	now, ok := effectOf(e)
+	if !ok {
+		return
+	}
+	if e.Kind == trace.Partition && e.Group() > 0 { // it continues the event before it
+		if last := len(x.changes) - 1; last >= 0 && x.changes[last].kind == trace.Partition {
+			x.changes[last].groups += now.groups
+		}
+		return
+	}
+
+	x.lasting = slices.DeleteFunc(x.lasting, func(k int) bool {
+		if now.replaces(x.changes[k].effect) {
+			x.changes[k].To = e.T
+		}
+		return x.changes[k].To != notEnded
+	})
+
+	isSetting := e.T == 0 && now.isAdjustable()
+	if isSetting {
+		x.settings = slices.DeleteFunc(x.settings, func(s change) bool { return now.replaces(s.effect) })
+	}
+
+	isNormal := matchesSetup || isRepair(e)
+	for _, s := range x.settings {
+		if s.replaces(now) {
+			isNormal = s.value == now.value
+		}
+	}
+
+	switch c := (change{Period{e.T, notEnded}, now, i}); {
+	case isNormal:
+	case isSetting:
+		x.settings = append(x.settings, c)
+	case now.isInstant():
+		c.To = c.From
+		x.changes = append(x.changes, c)
+	default:
+		x.lasting = append(x.lasting, len(x.changes))
+		x.changes = append(x.changes, c)
+	}
+}
+
+// Settings returns what the run has set at time 0, beyond its setup.
+func (x *Index) Settings() []Fault { return group(slices.Clone(x.settings)) }
+
+// Between returns the faults that hold at some time of a range, in the order of their beginnings. It knows only the
+// first eventCount events, and no period ends after the range.
+func (x *Index) Between(from, to consensus.Time, eventCount int) []Fault {
+	var visible []change
+	for _, c := range x.changes {
+		if c.event < eventCount && c.From <= to && c.To >= from && (c.From < c.To || c.isInstant()) {
+			c.To = min(c.To, to)
+			visible = append(visible, c)
+		}
+	}
+	return group(visible)
+}
+
+// group joins the changes that do the same at different places for the same period, and then their repetitions.
+// It overwrites its argument.
+func group(changes []change) (faults []Fault) {
+	for len(changes) > 0 {
+		first, end := changes[0], 1
+		for end < len(changes) && changes[end].From == first.From {
+			end++
+		}
+
+		var f Fault
+		others := slices.DeleteFunc(slices.Clone(changes[:end]), func(c change) bool {
+			isJoined := c.event == first.event || c.To == first.To && c.isLike(first.effect)
+			if isJoined && !slices.Contains(f.effects, c.effect) {
+				f.Events, f.effects = append(f.Events, c.event), append(f.effects, c.effect)
+			}
+			return isJoined
+		})
+		changes = changes[end-len(others):]
+		copy(changes, others)
+
+		k := 0
+		for k < len(faults) && !faults[k].isRepeatedBy(&f) {
+			k++
+		}
+		if k == len(faults) {
+			faults = append(faults, f)
+		}
+		faults[k].Periods = append(faults[k].Periods, first.Period)
+	}
+	return faults
+}
+
+// isRepeatedBy reports whether two faults have the same effects, in any order.
+func (f *Fault) isRepeatedBy(other *Fault) bool {
+	for _, e := range other.effects {
+		if !slices.Contains(f.effects, e) {
+			return false
+		}
+	}
+	return len(f.effects) == len(other.effects)
+}
