@@ -280,7 +280,7 @@ func TestExtendedOutagesAreTheGapsBetweenWrites(t *testing.T) {
 			}
 
 			story, heading := storyFindings(text), findingsAmong(pictureTexts(t, text))
-			if !slices.Equal(story, heading) || findings.Total() > 0 && !slices.Contains(story, phrase.English(findings.Line(availability.FoundOutage))) {
+			if !slices.Equal(story, heading) || findings.Total() > 0 && !slices.Contains(story, phrase.English(findings.Line(&run.Setup, availability.FoundOutage))) {
 				t.Errorf("the story has %q, the heading %q, and the meter %+v\n%s", story, heading, findings, text)
 			}
 

@@ -317,7 +317,7 @@ func (o *judgeOptions) describeBug(f suite.Bug) (judgedBug, error) {
 		bug.Advice = "The message above says what went wrong."
 	}
 	for _, line := range f.Summary {
-		bug.Summary = append(bug.Summary, newSummaryLine(line.At, line.Sentence(phrase.English), line.Important))
+		bug.Summary = append(bug.Summary, newSummaryLine(&script.Setup, line.At, line.Sentence(phrase.English), line.Important))
 	}
 	return bug, nil
 }

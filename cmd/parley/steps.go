@@ -23,8 +23,8 @@ type summaryLine struct {
 	Matters  bool `json:",omitempty"` // the line is marked as a bug or its cause
 }
 
-func newSummaryLine(at consensus.Time, text string, matters bool) summaryLine {
-	return summaryLine{fmt.Sprintf("%.3f s", float64(at)/float64(consensus.Second)), text, matters}
+func newSummaryLine(setup *scenario.Setup, at consensus.Time, text string, matters bool) summaryLine {
+	return summaryLine{setup.FormatInstant(at+consensus.Millisecond/2, 3), text, matters}
 }
 
 func printSummaryLines(w io.Writer, summary []summaryLine) {
@@ -70,7 +70,7 @@ func tell(run *view.Run, end view.Cursor, marks []scenario.Marker) (summary []su
 		if marker := (scenario.Marker{At: l.T, Caption: l.Text}); l.Matters && marker.Validate() == nil {
 			markers = append(markers, marker)
 		}
-		summary = append(summary, newSummaryLine(l.T, l.Text+describeRepetitions(&l), l.Matters))
+		summary = append(summary, newSummaryLine(&run.Setup, l.T, l.Text+describeRepetitions(&run.Setup, &l), l.Matters))
 	}
 	if omitted += omittedMarks; omitted > 0 {
 		summary = slices.Insert(summary, 0, summaryLine{Text: fmt.Sprintf("(%d of %d steps)", len(lines), len(lines)+omitted)})
@@ -103,7 +103,7 @@ func tellMarks(marks []scenario.Marker, until consensus.Time, limit int) (lines 
 }
 
 // describeRepetitions returns what follows the sentence of a line that stands for several.
-func describeRepetitions(l *walkthrough.SummaryLine) string {
+func describeRepetitions(setup *scenario.Setup, l *walkthrough.SummaryLine) string {
 	if l.MergedLines <= 1 {
 		return ""
 	}
@@ -112,7 +112,7 @@ func describeRepetitions(l *walkthrough.SummaryLine) string {
 		text = fmt.Sprintf("and %d more like it", l.MergedLines-1)
 	}
 	if l.Until > 0 {
-		text += fmt.Sprintf(", until %.1f s", float64(l.Until)/float64(consensus.Second))
+		text += ", until " + setup.FormatMoment(l.Until)
 	}
 	return " (" + text + ")"
 }

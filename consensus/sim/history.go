@@ -213,7 +213,7 @@ func tryOnClone(w *World, a scenario.Action) error {
 // does not fork. Errors are handled as in Act.
 func (h *History) Insert(a scenario.Action) error {
 	if a.At < h.head.now {
-		return phrase.Errorf("the run is already at {1}, after {2}", formatTime(h.head.now), formatTime(a.At))
+		return phrase.Errorf("the run is already at {1}, after {2}", h.head.formatTime(h.head.now), h.head.formatTime(a.At))
 	}
 	h.RunUntil(a.At, 0)
 	eventsBefore := h.head.EventCount()

@@ -84,13 +84,3 @@ func TestClock(t *testing.T) {
 		}
 	})
 }
-
-func TestMoment(t *testing.T) {
-	for at, want := range map[consensus.Time]string{
-		0: "0.000 s", 1_204_000_000: "1.204 s", 61_000_999_999: "61.000 s", 5_000_000: "0.005 s",
-	} {
-		if got := formatTime(at); got != want {
-			t.Errorf("moment(%d) = %q, want %q", at, got, want)
-		}
-	}
-}

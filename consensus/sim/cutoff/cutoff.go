@@ -13,6 +13,7 @@ import (
 
 // Cutoff is the early end of a run.
 type Cutoff struct {
+	setup      *scenario.Setup
 	at, end    consensus.Time
 	nextAction consensus.Time // 0 if the run has reached all actions
 	why        string
@@ -24,7 +25,7 @@ type Cutoff struct {
 // Of returns the early end of a run that should last until end, or nil if no limit has kept it from that. config must be
 // able to start further Worlds like w.
 func Of(w *sim.World, config sim.Config, end consensus.Time) *Cutoff {
-	c := &Cutoff{at: w.Now(), end: end}
+	c := &Cutoff{setup: w.Setup(), at: w.Now(), end: end}
 	switch {
 	case !w.LimitReached() || c.at > end:
 		return nil
@@ -51,14 +52,14 @@ func Of(w *sim.World, config sim.Config, end consensus.Time) *Cutoff {
 
 // Phrase returns a sentence that says where the run ends and why. It names a pace once [Cutoff.Advance] has found one.
 func (c *Cutoff) Phrase() string {
-	at := (c.at - c.at%consensus.Millisecond).String()
+	at := c.setup.FormatExact(c.at - c.at%consensus.Millisecond)
 	if c.isHalted {
 		return phrase.Format("The run ends at {1}: {2}.", at, c.why)
 	}
 
-	missed := phrase.Format("the script's end at {1}", c.end.String())
+	missed := phrase.Format("the script's end at {1}", c.setup.FormatExact(c.end))
 	if c.nextAction > 0 {
-		missed = phrase.Format("the script's next action at {1} and its end at {2}", c.nextAction.String(), c.end.String())
+		missed = phrase.Format("the script's next action at {1} and its end at {2}", c.setup.FormatExact(c.nextAction), c.setup.FormatExact(c.end))
 	}
 
 	line := "pace " + scenario.FormatParameter(scenario.Pace, c.pace)

@@ -30,6 +30,14 @@ func (s *Setup) FormatMoment(t consensus.Time) string {
 	return s.FormatInstant(t+consensus.Second/2, 0)
 }
 
+// FormatEnd writes how far a run goes: its length, or a time of day if it has a start.
+func (s *Setup) FormatEnd(t consensus.Time) string {
+	if s.HasStart {
+		return s.FormatMoment(t)
+	}
+	return FormatLength(t)
+}
+
 // FormatInstant writes a moment with a fixed number of decimals, up to 9, and rounds down: "1.204 s", "3 min 20.000 s",
 // "14:16:00.000".
 func (s *Setup) FormatInstant(t consensus.Time, decimals int) string {

@@ -160,7 +160,7 @@ const beforeAnswer, afterAnswer = false, true
 func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []lesson.Place, i int, run *poster.Run) {
 	step, place := &steps[i], &places[i]
 	wait := c.checkWait(step, run, place.PreviousEnd, place.Start, "between the previous step and this one")
-	c.printLine("\n%s %s at %s, after %s", step.Kind, step.ID, wording.FormatTime(place.Start), wait)
+	c.printLine("\n%s %s at %s, after %s", step.Kind, step.ID, wording.FormatTime(&view.Run{}, place.Start), wait)
 	wait = c.checkWait(step, run, place.Start, place.End, "between the question and its answer")
 	c.checkAnswers(step, place)
 	valuesBefore := lesson.ValuesAt(&run.View, steps, places, i, beforeAnswer)
@@ -168,7 +168,7 @@ func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []less
 	c.checkTexts(l, step, &valuesBefore, &valuesAfter)
 	switch step.Kind {
 	case lesson.Predict:
-		c.printLine("  The run shows the answer %s at %s, after %s.", place.RightKey, wording.FormatTime(place.End), wait)
+		c.printLine("  The run shows the answer %s at %s, after %s.", place.RightKey, wording.FormatTime(&view.Run{}, place.End), wait)
 	case lesson.Decide:
 		request := &place.Request
 		c.printLine("  %s asks %s; yes is %t. %s", request.Peer, request.Node, request.Accepted, request.Explanation(&run.View))
@@ -256,7 +256,7 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 	case outcome.At == place.Start:
 		c.addDiagnostic("lesson.txt", step.Line, "the goal is already met at the start: \""+step.Goal.String()+"\"")
 	}
-	c.printLine("  The solution reaches the goal %s after the last action.", wording.FormatTime(outcome.At-lastActionTime))
+	c.printLine("  The solution reaches the goal %s after the last action.", wording.FormatTime(&view.Run{}, outcome.At-lastActionTime))
 
 	values.Run = &run.View
 	values.SetSolved(step, outcome, len(step.Solution))

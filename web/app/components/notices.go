@@ -93,7 +93,7 @@ func coverageNotices(p *page.Page) (list []Notice) {
 	if p.Player.IsComputing() {
 		wanted := p.Player.WantedEnd()
 		return []Notice{{
-			Kind: "computing", AriaRole: "status", Text: texts.Get("notice.computing", "time", narrate.Seconds(wanted)),
+			Kind: "computing", AriaRole: "status", Text: texts.Get("notice.computing", "time", p.Side().Run.Setup.FormatEnd(wanted)),
 			Percent:     strconv.Itoa(int(100 * p.Player.ComputedEnd() / wanted)),
 			ButtonLabel: texts.Get("notice.computing.stop"), Do: p.Player.StopComputing,
 		}}

@@ -25,7 +25,7 @@ func (c *Popover) fillStep(p *page.Page) {
 	}
 
 	start := run.Event(first)
-	c.Kind, c.Title = "step", wording.FormatTime(start.T)
+	c.Kind, c.Title = "step", wording.FormatTime(run, start.T)
 	if start.Node != consensus.None {
 		c.Title = texts.Get("pop.step", "node", run.Name(start.Node), "time", c.Title)
 	}

@@ -17,6 +17,7 @@ import (
 	"parley/web/app/player"
 	"parley/web/render/export/snippet"
 	"parley/web/render/model/playback"
+	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -43,7 +44,7 @@ func TestAFigureBeginsWithItsPicture(t *testing.T) {
 			run, _ = links.Read(address)
 		}
 		svg, err := poster.Draw(t.Context(), &run.Script, poster.Options{}, poster.LocalBudget)
-		if first := wording.FormatTime(pagetest.FrameOf(t, address, snippet.Look{}).Player.T()); err != nil || !strings.Contains(string(svg), "the cluster at "+first) {
+		if first := wording.FormatTime(&view.Run{}, pagetest.FrameOf(t, address, snippet.Look{}).Player.T()); err != nil || !strings.Contains(string(svg), "the cluster at "+first) {
 			t.Errorf("%s begins at %s, and its picture is %.500s: %v", run.Title, first, svg, err)
 		}
 	}

@@ -103,7 +103,7 @@ func (f *Figure) finishSeek(s *player.Side) {
 func (f *Figure) failSeek(s *player.Side) {
 	sought := "e" + strconv.Itoa(f.seeks.active.target.Event)
 	last := "e" + strconv.Itoa(s.Run.Len()-1)
-	f.player.Fail(texts.Get("figure.no-event", "event", sought, "last", last, "time", wording.FormatTime(s.Head.Time)))
+	f.player.Fail(texts.Get("figure.no-event", "event", sought, "last", last, "time", wording.FormatTime(&s.Run, s.Head.Time)))
 	f.cancelSeek()
 }
 

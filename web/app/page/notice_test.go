@@ -11,13 +11,14 @@ import (
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
+	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
 func TestANoticeLeavesWhenItIsNoLongerTrue(t *testing.T) {
 	p := pagetest.PausedAt(t, "nodes 3\nclients 1\nat 1ms timeout n1\n", 100*ms)
-	fork := texts.Get("notice.fork", "time", wording.FormatTime(80*ms), "menu", "Tools → Branches")
+	fork := texts.Get("notice.fork", "time", wording.FormatTime(&view.Run{}, 80*ms), "menu", "Tools → Branches")
 	own := texts.Get("compare.own", "side", "Multi-Paxos")
 	for _, c := range []struct {
 		after string

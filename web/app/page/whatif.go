@@ -68,7 +68,8 @@ func (p *Page) Uncomputed() string {
 	if !p.OffersWhatIf(p.Side()) || isClosed || p.Player.IsComputing() || !p.Player.Lacks(p.RunEnd()) {
 		return ""
 	}
-	return texts.Get("notice.uncomputed", "time", narrate.Moment(p.Player.ComputedEnd()), "end", narrate.Seconds(p.RunEnd()))
+	setup := &p.Side().Run.Setup
+	return texts.Get("notice.uncomputed", "time", setup.FormatMoment(p.Player.ComputedEnd()), "end", setup.FormatEnd(p.RunEnd()))
 }
 
 // Reminder returns the incident that a one-line notice asks about. Unlike an alarm, that notice stays until it is closed.

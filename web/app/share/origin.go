@@ -111,8 +111,8 @@ func (s *Share) Verify() {
 // reportVerdict shows a notice if the run differs from its recording, or if the verification has stopped early.
 func (s *Share) reportVerdict(o *Origin) {
 	v := o.Verdict
-	at := wording.FormatTime(v.At)
-	until := wording.FormatTime(v.SameUntil)
+	at := wording.FormatTime(&s.player.Sides[0].Run, v.At)
+	until := wording.FormatTime(&s.player.Sides[0].Run, v.SameUntil)
 	switch v.State {
 	case frame.Differs:
 		text := texts.Get("link.differs.end", "until", until)

@@ -245,7 +245,7 @@ func (r *Replay) outcomeNotice(violation narrate.Violation, hasViolation bool) p
 		return player.Notice{Text: cmp.Or(narrate.Caveat(&s.Run), texts.Get(key+".holds", "file", s.FileName))}
 	}
 	return player.Notice{
-		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", violation.Name, "time", wording.FormatDuration(violation.T)),
+		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", violation.Name, "time", wording.BriefTime(&s.Run, violation.T)),
 		Label: texts.Get("notice.jump"), OnClick: func() { r.ws.JumpToEvent(side, violation.Event) },
 	}
 }

@@ -105,7 +105,7 @@ func (h *History) NoteFork(at consensus.Time) bool {
 			menu = texts.Get("top.tools") + " → " + menu
 		}
 		h.ws.Player.Notify(player.Notice{
-			Kind: player.NoticeFork, Text: texts.Get("notice.fork", "time", wording.FormatTime(at), "menu", menu),
+			Kind: player.NoticeFork, Text: texts.Get("notice.fork", "time", wording.FormatTime(&h.ws.Side().Run, at), "menu", menu),
 			Label: texts.Get("notice.undo"), OnClick: h.Undo,
 		})
 	}

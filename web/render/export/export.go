@@ -99,7 +99,7 @@ func oneLine(text string) string {
 	}, text)
 }
 
-// String returns the range as "12.3 ms – 1.2 s".
-func (r Range) String() string {
-	return wording.FormatTime(r.From) + " – " + wording.FormatTime(r.Until)
+// text returns both ends of the range, as moments of a run.
+func (r Range) text(run *view.Run) string {
+	return wording.FormatTime(run, r.From) + " – " + wording.FormatTime(run, r.Until)
 }

@@ -19,7 +19,7 @@ const MermaidMax = 400
 // in a cross if the message was lost. Labels, bands and the author's captions are notes. A range with more than MermaidMax
 // statements shows its end, after a note about what is left out. See mermaid.js.org/syntax/sequenceDiagram.
 func Mermaid(run *view.Run, r Range, annotations Annotations) []byte {
-	title := run.Protocol.Title + ", " + r.String()
+	title := run.Protocol.Title + ", " + r.text(run)
 	if annotations.Title != "" {
 		title = run.Lang.Say(annotations.Title)
 	}
@@ -31,7 +31,7 @@ func Mermaid(run *view.Run, r Range, annotations Annotations) []byte {
 		m.writeNoteOver(m.allNodes, run.Lang.Sentence(annotations.Cutoff))
 	}
 	if !isWhole {
-		m.writeNoteOver(m.allNodes, run.Lang.Get("export.omitted", "range", Range{r.From, statements[0].At}.String()))
+		m.writeNoteOver(m.allNodes, run.Lang.Get("export.omitted", "range", Range{r.From, statements[0].At}.text(run)))
 		r.From = statements[0].At
 	}
 	m.pendingCaptions = markersFrom(annotations.Markers, r.From)

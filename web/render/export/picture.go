@@ -55,12 +55,12 @@ func describePicture(s *view.Scene, scheme display.Scheme, timeLabel string) dis
 func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte {
 	if part == "flow" {
 		printed, w, h := scene.FlowForPrint(s, size.W, size.H)
-		return scene.SVG(part, printed, w, h, describePicture(&s, scheme, Range{s.FlowStart, s.Cursor.T}.String()))
+		return scene.SVG(part, printed, w, h, describePicture(&s, scheme, Range{s.FlowStart, s.Cursor.T}.text(s.Run)))
 	}
 	size = size.clamped()
-	timeLabel := wording.FormatTime(s.Cursor.T)
+	timeLabel := wording.FormatTime(s.Run, s.Cursor.T)
 	if part == "timeline" {
-		timeLabel = Range{s.TimelineStart, s.TimelineStart + s.TimelineSpan}.String()
+		timeLabel = Range{s.TimelineStart, s.TimelineStart + s.TimelineSpan}.text(s.Run)
 	}
 	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
 }
@@ -83,7 +83,7 @@ func MovingPicture(s view.Scene, r Range, markers []scenario.Marker, size Size, 
 		return nil, errors.New("an SVG animates only the ring and the rows: choose one of them, or export a GIF")
 	}
 	size = size.clamped()
-	picture := describePicture(&s, scheme, r.String())
+	picture := describePicture(&s, scheme, r.text(s.Run))
 	subtitles := playback.Subtitles(s.Run.Lang, markers, r.From, r.Until)
 	return cluster.Animate(s, size.W, size.H, cluster.Animation{Document: picture, From: r.From, Until: r.Until, Subtitles: subtitles})
 }

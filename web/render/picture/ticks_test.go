@@ -28,3 +28,17 @@ func TestTicksAreRoundAndApart(t *testing.T) {
 		}
 	}
 }
+
+func TestTicksOfALongAxisFollowTheClock(t *testing.T) {
+	const minute = 60 * consensus.Second
+	run := &view.Run{Setup: scenario.Setup{HasStart: true, Starts: 14*60*minute + 2*minute}}
+	step := TickStep(25*minute, 700, 84)
+	if got, unit := TickLabel(run, FirstTickFrom(run, 0, step), step, 25*minute); step != 5*minute || got+unit != "14:05" {
+		t.Errorf("the first tick is %q, and the step is %v; want 14:05 and 5 minutes", got+unit, step)
+	}
+
+	step = TickStep(2*minute, 700, 84)
+	if got, unit := TickLabel(&view.Run{}, 5*step, step, 2*minute); got+unit != "1 min 15 s" {
+		t.Errorf("the fifth tick of two minutes is %q, want 1 min 15 s", got+unit)
+	}
+}

@@ -55,7 +55,7 @@ func ListSkipped(w *sim.World, events []trace.Event, end consensus.Time, lines [
 	}
 	if w.Now() >= end {
 		for _, number := range w.WaitingActions() {
-			all = append(all, skipped{number, phrase.Format("no such message was sent by {1}", end.String())})
+			all = append(all, skipped{number, phrase.Format("no such message was sent by {1}", w.Setup().FormatExact(end))})
 		}
 	}
 	sorting.Func(all, func(a, b skipped) int { return int(a.number) - int(b.number) })

@@ -163,7 +163,7 @@ func (d *Draft) rangeSection() string {
 	from := []choice{{"", texts.Get("draft.first")}, {"0s", texts.Get("draft.beginning")}}
 	to := []choice{{"", texts.Get("draft.end")}}
 	for _, moment := range d.notableMoments() {
-		c := choice{scenario.FormatSpan(moment.At), wording.FormatDuration(moment.At) + "  " + moment.Caption}
+		c := choice{scenario.FormatSpan(moment.At), wording.BriefTime(d.run, moment.At) + "  " + moment.Caption}
 		from, to = append(from, c), append(to, c)
 	}
 
@@ -209,7 +209,7 @@ func (d *Draft) captionsSection(otherFields string) string {
 <button type="button" class="plain icon i-on" data-do="later {i}" aria-label="{draft.later}" title="{draft.later}"></button>
 <button type="button" class="plain icon i-close" data-do="delete {i}" aria-label="{draft.delete}" title="{draft.delete}">`+
 			`</button></li>`,
-			"i", strconv.Itoa(i), "id", captionID(i), "time", wording.FormatDuration(caption.At), "text", texts.Say(caption.Caption),
+			"i", strconv.Itoa(i), "id", captionID(i), "time", wording.BriefTime(d.run, caption.At), "text", texts.Say(caption.Caption),
 			"says", texts.Get("draft.caption", "n", strconv.Itoa(i+1)))
 	}
 	return html + fillHTML(`</ol><button type="button" data-do="suggest">{draft.suggest}</button>

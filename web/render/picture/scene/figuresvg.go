@@ -256,9 +256,16 @@ func (w *textWriter) writeNodes(s *view.Scene) {
 
 // writeFeed writes the last lines of the feed, the latest first.
 func (w *textWriter) writeFeed(s *view.Scene) {
-	for _, line := range slices.Backward(narrate.Feed(s.Run, s.Cursor, narrate.FeedQuery{LinesBefore: 12})) {
-		w.list.Label(display.Style{Fill: w.theme.Dim, FontSize: 11, Mono: true, Align: display.End}, 64, w.y+18, line.TimeText)
-		w.writeWrapped(line.Text, 74, display.Style{Fill: w.theme.Text, FontSize: captionFontSize})
+	const timeFontSize = 11
+	lines := narrate.Feed(s.Run, s.Cursor, narrate.FeedQuery{LinesBefore: 12})
+	timesRight := 64.
+	for _, line := range lines {
+		timesRight = max(timesRight, display.TextWidth(line.TimeText, timeFontSize, display.Mono))
+	}
+
+	for _, line := range slices.Backward(lines) {
+		w.list.Label(display.Style{Fill: w.theme.Dim, FontSize: timeFontSize, Mono: true, Align: display.End}, timesRight, w.y+18, line.TimeText)
+		w.writeWrapped(line.Text, timesRight+10, display.Style{Fill: w.theme.Text, FontSize: captionFontSize})
 	}
 }
 

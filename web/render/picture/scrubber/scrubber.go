@@ -102,6 +102,7 @@ func (sc *Scrubber) lastMoment(s *view.Scene) consensus.Time {
 // Heights in pixels.
 const (
 	timesHeight       = 16 // the row of times below the strips
+	timesClearance    = 14 // from the lower edge to the marks above the times
 	heightForTimesMin = 40 // a surface of less height has no such row
 )
 
@@ -109,6 +110,7 @@ const (
 type stripBox struct {
 	barTop, barHeight float64
 	top, bottom       float64 // the marks around the bar stay between them
+	ticksBottom       float64 // the ticks of commits end above the times
 }
 
 // layOutStrip returns the position of a strip on a surface of height h. Row 0 is that of the scene's run.
@@ -116,11 +118,13 @@ func (sc *Scrubber) layOutStrip(row int, h float64) stripBox {
 	hasTimes := h >= heightForTimesMin
 	if len(sc.OtherRuns) == 0 {
 		barHeight := display.Clamp(h*.3, 8, 14)
-		middle := h / 2
+		middle, ticksBottom := h/2, h
 		if hasTimes {
-			middle = h * .44
+			const ticksRoom = 5
+			ticksBottom = h - timesClearance
+			middle = min(h*.44, ticksBottom-ticksRoom-barHeight/2)
 		}
-		return stripBox{barTop: math.Round(middle - barHeight/2), barHeight: barHeight, top: 2, bottom: h - 2}
+		return stripBox{barTop: math.Round(middle - barHeight/2), barHeight: barHeight, top: 2, bottom: h - 2, ticksBottom: ticksBottom}
 	}
 	stripsHeight := h
 	if hasTimes {
@@ -130,7 +134,7 @@ func (sc *Scrubber) layOutStrip(row int, h float64) stripBox {
 	barHeight := display.Clamp(rowHeight-14, 3, 12)
 	return stripBox{
 		barTop: math.Round(rowHeight*(float64(row)+.5)-barHeight/2) + 1, barHeight: barHeight,
-		top: rowHeight*float64(row) + 1, bottom: rowHeight*float64(row+1) - 1,
+		top: rowHeight*float64(row) + 1, bottom: rowHeight*float64(row+1) - 1, ticksBottom: stripsHeight + timesHeight - timesClearance,
 	}
 }
 
@@ -207,7 +211,8 @@ func (sc *Scrubber) drawEventMarks(l *display.List, theme *display.Theme, model 
 		switch mark.Kind {
 		case view.MarkCommit:
 			tickTop := y + box.barHeight + 2
-			l.Line(display.Style{Stroke: theme.Dim.WithAlpha(.8), Width: 1}, markX, tickTop, markX, tickTop+min(6, 2+float64(mark.Count)))
+			tickBottom := min(tickTop+min(6, 2+float64(mark.Count)), box.ticksBottom)
+			l.Line(display.Style{Stroke: theme.Dim.WithAlpha(.8), Width: 1}, markX, tickTop, markX, tickBottom)
 		case view.MarkElection:
 			l.Poly(display.Style{Fill: theme.Text}, display.Closed, display.Pt(markX-4, y-8), display.Pt(markX+4, y-8), display.Pt(markX, y-2))
 		case view.MarkFault:

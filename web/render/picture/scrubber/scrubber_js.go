@@ -87,5 +87,5 @@ func (t *Painter) updateSlider() {
 	t.sliderValue, t.sliderMax = now, end
 	t.Root.Call("setAttribute", "aria-valuemax", strconv.FormatInt(int64(end), 10))
 	t.Root.Call("setAttribute", "aria-valuenow", strconv.FormatInt(int64(now), 10))
-	t.Root.Call("setAttribute", "aria-valuetext", wording.FormatTime(t.Scene.Cursor.T))
+	t.Root.Call("setAttribute", "aria-valuetext", wording.FormatTime(t.Scene.Run, t.Scene.Cursor.T))
 }

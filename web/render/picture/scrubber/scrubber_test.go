@@ -150,3 +150,26 @@ func TestAKeptStripLooksLikeANewOne(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTicksOfCommitsEndAboveTheTimes(t *testing.T) {
+	run, end := viewtest.Play(t, "clients 3\npace 100/s\nfor 2s\n")
+	s := view.Scene{Run: run, Cursor: run.CursorAt(end)}
+	tickColor := display.PanelTheme(false).Dim.WithAlpha(.8)
+
+	for _, h := range []float64{40, 44, 48} {
+		const digitsHeight = 4 + 8 // with the margin below them
+		list := scenetest.Shapes(t, &Scrubber{}, 100, h, s)
+		ends := scenetest.DescribeShapes(list, func(s display.Shape) string {
+			if s.Style.Stroke != tickColor {
+				return ""
+			}
+			if top, bottom := s.Operands[1], s.Operands[3]; bottom >= h-digitsHeight || bottom-top < 2 {
+				t.Fatalf("at a height of %v, a tick reaches from %v to %v", h, top, bottom)
+			}
+			return "tick"
+		})
+		if ends == "" {
+			t.Errorf("at a height of %v there are no ticks", h)
+		}
+	}
+}

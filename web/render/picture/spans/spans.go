@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
@@ -180,6 +181,9 @@ func (d *drawing) drawAxis(y float64) {
 		const precision = 10 * consensus.Millisecond
 		x := d.x[s.From]
 		text := wording.FormatDecimal(int64(s.From/precision), int64(consensus.Second/precision)) + wording.ThinSpace + "s"
+		if d.Run.Setup.HasStart || s.From >= scenario.MinutesFrom {
+			text = d.Run.Setup.FormatInstant(s.From, 2)
+		}
 		b := display.BoxAround(display.Pt(x, y+.8*d.Em), display.Pt(display.TextWidth(text, size, display.Sans)+2, size))
 		deservesTick := s.Kind != shape.Asking && !s.Lane.IsNode()
 		fits := x >= d.left && b.X+b.W <= d.W

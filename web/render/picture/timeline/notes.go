@@ -168,9 +168,9 @@ func (d *Timeline) legendOf(s *view.Scene) (lines []legendLine) {
 			continue
 		}
 
-		when := narrate.Moment(n.from)
+		when := run.Setup.FormatMoment(n.from)
 		if n.to > n.from {
-			when += " – " + narrate.Moment(n.to)
+			when += " – " + run.Setup.FormatMoment(n.to)
 		}
 		text := n.text
 		if d.axes.isOverview { // a shorter range would need more decimals

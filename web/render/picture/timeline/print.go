@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/narrate"
@@ -43,7 +44,7 @@ func headingOf(s *view.Scene) (heading []string) {
 	isExcerpt := s.RunEnd > 0 && (s.TimelineStart > 0 || s.Cursor.T < s.RunEnd && s.Cutoff == "")
 	if isExcerpt {
 		heading = append(heading, run.Lang.Get("overview.excerpt",
-			"from", narrate.Moment(s.TimelineStart), "until", narrate.Moment(s.Cursor.T), "end", narrate.Moment(s.RunEnd)))
+			"from", run.Setup.FormatMoment(s.TimelineStart), "until", run.Setup.FormatMoment(s.Cursor.T), "end", run.Setup.FormatMoment(s.RunEnd)))
 	}
 
 	noRequests, noOutage := "overview.no-requests", "overview.no-outage"
@@ -79,7 +80,7 @@ func outageList(run *view.Run, outages view.Findings) string {
 			}
 		}
 		if rank < narrate.ListedOutagesMax {
-			items = append(items, run.Lang.Get("overview.outages.item", "length", narrate.Seconds(o.Duration()), "time", narrate.Moment(o.From)))
+			items = append(items, run.Lang.Get("overview.outages.item", "length", scenario.FormatLength(o.Duration()), "time", run.Setup.FormatMoment(o.From)))
 		}
 	}
 	return run.Lang.Get("overview.outages", "list", run.Lang.Clauses(items[0], items[1:]...))

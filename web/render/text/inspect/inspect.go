@@ -123,7 +123,7 @@ func inspectMessage(run *view.Run, inspection *Inspection, at view.Cursor, id ui
 	inspection.Description = wording.MessageDescription(run, send.MessageKind())
 	flight := run.State(at.Events).Flight(id)
 	journey := RowGroup{Title: run.Lang.Get("group.way")}
-	journey.add(run.Lang.Get("field.sent"), wording.FormatTime(send.T))
+	journey.add(run.Lang.Get("field.sent"), wording.FormatTime(run, send.T))
 	if flight != nil {
 		addFlightRows(run, &journey, flight, at.T)
 	} else if ended >= 0 && ended < at.Events {
@@ -165,19 +165,19 @@ func addFlightRows(run *view.Run, journey *RowGroup, flight *trace.Flight, now c
 		return
 	}
 	timeLeft := wording.FormatDuration(wording.TruncateToMicros(flight.Due - now))
-	journey.add(run.Lang.Get("field.arrives"), run.Lang.Get("arrives.in", "time", wording.FormatTime(flight.Due), "left", timeLeft))
+	journey.add(run.Lang.Get("field.arrives"), run.Lang.Get("arrives.in", "time", wording.FormatTime(run, flight.Due), "left", timeLeft))
 	journey.add(run.Lang.Get("field.place"), strconv.FormatInt(int64(flight.Position(now))*100/trace.Whole, 10)+"%")
 }
 
 // addOutcomeRows adds when a message arrived, or when and why it was lost. end is its Deliver or Loss event.
 func addOutcomeRows(run *view.Run, journey *RowGroup, send, end *trace.Event) {
 	if end.Kind == trace.Loss {
-		journey.add(run.Lang.Get("field.lost"), wording.FormatTime(end.T))
+		journey.add(run.Lang.Get("field.lost"), wording.FormatTime(run, end.T))
 		journey.add(run.Lang.Get("field.cause"), wording.CauseText(run, end.Cause(), send.Peer))
 		return
 	}
 	travelTime := wording.FormatDuration(wording.TruncateToMicros(end.T - send.T))
-	journey.add(run.Lang.Get("field.arrived"), run.Lang.Get("arrived.after", "time", wording.FormatTime(end.T), "span", travelTime))
+	journey.add(run.Lang.Get("field.arrived"), run.Lang.Get("arrived.after", "time", wording.FormatTime(run, end.T), "span", travelTime))
 }
 
 // inspectLink fills in the state and the parameters of a link, in both directions.
@@ -269,7 +269,7 @@ func inspectEvent(run *view.Run, inspection *Inspection, i int) {
 	}
 
 	e := run.Event(i)
-	inspection.Title = run.Lang.Get("inspect.event", "time", wording.FormatTime(e.T))
+	inspection.Title = run.Lang.Get("inspect.event", "time", wording.FormatTime(run, e.T))
 	inspection.Description = narrate.Sentence(run, i)
 	if e.IsTrap() {
 		inspection.TrapReport = narrate.TranslateTrapReport(run.Lang, run.Text(e.TextID()))

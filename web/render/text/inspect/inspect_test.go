@@ -199,7 +199,7 @@ func TestInspectorOfAMessage(t *testing.T) {
 	if got := row(half, "progress"); got != "50%" && got != "49%" {
 		t.Errorf("halfway it is at %q", got)
 	}
-	if row(half, "from") != e.Node.String() || row(half, "to") != e.Peer.String() || row(half, "term") != "1" || row(half, "size") == "(none)" || row(half, "sent") != viewtest.Plain(wording.FormatTime(e.T)) {
+	if row(half, "from") != e.Node.String() || row(half, "to") != e.Peer.String() || row(half, "term") != "1" || row(half, "size") == "(none)" || row(half, "sent") != viewtest.Plain(wording.FormatTime(r.Run, e.T)) {
 		t.Errorf("halfway it is %+v", half)
 	}
 	if row(inspect.Pick(s, s.CursorAt(due+50*ms), pick, nil), "arrived") == "(none)" {

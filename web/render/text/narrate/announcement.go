@@ -22,7 +22,7 @@ func Announcement(run *view.Run, from, to int) string {
 	}
 	if to < from {
 		sentence := announcedText(run, lastStepStart(run, to), to)
-		return run.Lang.Get("spoken.back", "time", wording.FormatTime(run.Event(to-1).T), "sentence", sentence)
+		return run.Lang.Get("spoken.back", "time", wording.FormatTime(run, run.Event(to-1).T), "sentence", sentence)
 	}
 	if to == from {
 		return run.Lang.Get("spoken.end")

@@ -9,17 +9,11 @@ import (
 // ListedOutagesMax is the number of outages up to which [DescribeFindings] names each.
 const ListedOutagesMax = availability.ListedMax
 
-// Seconds formats the length of an outage as the story does: "0.6 s".
-func Seconds(d consensus.Duration) string { return availability.Seconds(d) }
-
-// Moment formats the beginning of an outage as the story does: "6.0 s".
-func Moment(t consensus.Time) string { return availability.Moment(t) }
-
 // DescribeFindings returns the sentences of the story and of a picture's heading about findings that end at the cursor: the
 // outages, the cause of the longest, and then the rest.
 func DescribeFindings(run *view.Run, at view.Cursor, findings view.Findings) (sentences []string) {
 	tell := func(kind availability.FindingKind) {
-		if line := findings.Line(kind); line != "" {
+		if line := findings.Line(&run.Setup, kind); line != "" {
 			sentences = append(sentences, run.Lang.Sentence(line)+run.Lang.Get("list.stop"))
 		}
 	}
@@ -27,7 +21,7 @@ func DescribeFindings(run *view.Run, at view.Cursor, findings view.Findings) (se
 	tell(availability.FoundOutage)
 	cause := Cause(run, findings.Longest())
 	if cause != "" {
-		sentences = append(sentences, cause)
+		sentences = append(sentences, withHosts(run, cause))
 	}
 
 	// The cause covers the same outage in the system's own words. Beside it, only voters that have changed are news.

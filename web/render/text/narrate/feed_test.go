@@ -153,7 +153,7 @@ func TestAnnouncements(t *testing.T) {
 	if got := narrate.Announcement(s, crash, crash+1); got != narrate.Sentence(s, crash) {
 		t.Errorf("the crash is spoken as %q", got)
 	}
-	if got := narrate.Announcement(s, crash+20, crash+1); !strings.Contains(got, narrate.Sentence(s, crash)) || !strings.Contains(got, wording.FormatTime(s.Event(crash).T)) {
+	if got := narrate.Announcement(s, crash+20, crash+1); !strings.Contains(got, narrate.Sentence(s, crash)) || !strings.Contains(got, wording.FormatTime(s, s.Event(crash).T)) {
 		t.Errorf("going back is spoken as %q", got)
 	}
 	if got := narrate.Announcement(s, 40, 0); got != texts.Get("spoken.beginning") {

@@ -39,7 +39,7 @@ func DescribeIncidents(run *view.Run, at view.Cursor) (sentences []string) {
 // incidents returns at most one each of the absent writes, the violations and the anomalies before the cursor.
 func incidents(run *view.Run, at view.Cursor) (list []Incident) {
 	consider := func(t consensus.Time, key string, args ...string) {
-		list = append(list, Incident{T: t, Text: run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)})
+		list = append(list, Incident{T: t, Text: run.Lang.Get(key, append(args, "time", wording.BriefTime(run, t-t%consensus.Millisecond))...)})
 	}
 
 	if reports := run.AbsentWrites(at.Events); len(reports) > 0 {

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check/availability"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 )
 
@@ -18,13 +19,13 @@ func LastDowntime(run *view.Run, at view.Cursor) (last Incident, news string, ok
 
 	// The kinds are in the order of their importance.
 	f, _ := long.Last(long[0].Kind)
-	since, length := Moment(f.From), Seconds(f.Duration())
+	since, length := run.Setup.FormatMoment(f.From), scenario.FormatLength(f.Duration())
 	last = Incident{T: f.From, IsOngoing: f.Ongoing}
 	switch {
 	case f.Kind == availability.FoundDeposition:
 		last.Text = run.Lang.Get("incident.deposed", "time", since)
 	case f.Kind != availability.FoundOutage:
-		last.Text = run.Lang.Sentence(long.Line(f.Kind))
+		last.Text = run.Lang.Sentence(long.Line(&run.Setup, f.Kind))
 	case !f.Ongoing:
 		last.Text, last.IsOver = run.Lang.Get("incident.outage.over", "time", since, "length", length), true
 	case f.HasReads:
@@ -51,7 +52,7 @@ func FirstFinding(run *view.Run, at view.Cursor) (first Incident, ok bool) {
 	if len(findings) == 0 {
 		return Incident{}, false
 	}
-	return Incident{T: findings[0].From, Text: run.Lang.Sentence(findings.Line(findings[0].Kind))}, true
+	return Incident{T: findings[0].From, Text: run.Lang.Sentence(findings.Line(&run.Setup, findings[0].Kind))}, true
 }
 
 // DowntimeAhead returns a sentence about a long outage or a deposition between a moment and the end of a run, or "".

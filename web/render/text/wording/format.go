@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/texts"
 )
 
@@ -15,12 +16,7 @@ const ThinSpace = "\u202f"
 
 const minusSign = "\u2212"
 
-// FormatTime formats a moment in milliseconds with three decimals and digits in groups of three:
-// "1 204.567 ms". The unit and the number of decimals never change, so a running clock does not
-// jump.
-func FormatTime(t consensus.Time) string { return FormatTimeWithoutUnit(t) + ThinSpace + "ms" }
-
-// FormatTimeWithoutUnit is FormatTime without the unit, for columns.
+// FormatTimeWithoutUnit formats a moment in milliseconds with three decimals and digits in groups of three: "1 204.567".
 func FormatTimeWithoutUnit(t consensus.Time) string {
 	us := abs(int64(t)) / int64(consensus.Microsecond)
 	s := FormatInt(us/1000) + "." + zeroPadded(us%1000, 1000)
@@ -30,8 +26,8 @@ func FormatTimeWithoutUnit(t consensus.Time) string {
 	return s
 }
 
-// FormatDuration formats a duration with a suitable unit and up to four significant digits:
-// "0", "250 ns", "12.5 µs", "150 ms", "1.25 s", "2 min 5 s", "26 h 3 min".
+// FormatDuration formats a duration with up to four significant digits, and from a minute on in whole seconds:
+// "0", "250 ns", "12.5 µs", "150 ms", "1.25 s", "2 min 5 s", "26 h 3 min 4 s".
 func FormatDuration(d consensus.Duration) string {
 	nanos := abs(int64(d))
 	var text string
@@ -44,20 +40,10 @@ func FormatDuration(d consensus.Duration) string {
 		text = FormatDecimal(nanos, 1000) + ThinSpace + "µs"
 	case nanos < int64(consensus.Second):
 		text = FormatDecimal(nanos, int64(consensus.Millisecond)) + ThinSpace + "ms"
-	case nanos < 60*int64(consensus.Second):
+	case nanos < int64(scenario.MinutesFrom):
 		text = FormatDecimal(nanos, int64(consensus.Second)) + ThinSpace + "s"
-	case nanos >= 3600*int64(consensus.Second):
-		minutes := nanos / int64(60*consensus.Second)
-		text = strconv.FormatInt(minutes/60, 10) + ThinSpace + "h"
-		if minutes%60 != 0 {
-			text += " " + strconv.FormatInt(minutes%60, 10) + ThinSpace + "min"
-		}
 	default:
-		sec := nanos / int64(consensus.Second)
-		text = strconv.FormatInt(sec/60, 10) + ThinSpace + "min"
-		if sec%60 != 0 {
-			text += " " + strconv.FormatInt(sec%60, 10) + ThinSpace + "s"
-		}
+		text = withThinSpaces(scenario.FormatLength(consensus.Duration(nanos - nanos%int64(consensus.Second))))
 	}
 
 	if d < 0 {

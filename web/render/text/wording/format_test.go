@@ -18,9 +18,9 @@ func plain(s string) string {
 func TestFormats(t *testing.T) {
 	const ms = consensus.Millisecond
 	for _, c := range []struct{ got, want string }{
-		{FormatTime(0), "0.000 ms"},
-		{FormatTime(1_204_567_899), "1 204.567 ms"},
-		{FormatTime(-5 * ms), "-5.000 ms"},
+		{FormatTime(&view.Run{}, 0), "0.000 ms"},
+		{FormatTime(&view.Run{}, 1_204_567_899), "1 204.567 ms"},
+		{FormatTime(&view.Run{}, -5*ms), "-5.000 ms"},
 		{FormatTimeWithoutUnit(12 * ms), "12.000"},
 		{FormatDuration(0), "0"},
 		{FormatDuration(250), "250 ns"},
@@ -33,7 +33,7 @@ func TestFormats(t *testing.T) {
 		{FormatDuration(125_000 * ms), "2 min 5 s"},
 		{FormatDuration(3_599_000 * ms), "59 min 59 s"},
 		{FormatDuration(3_600_000 * ms), "1 h"},
-		{FormatDuration(93_784_000 * ms), "26 h 3 min"},
+		{FormatDuration(93_784_000 * ms), "26 h 3 min 4 s"},
 		{FormatDuration(-3 * ms), "-3 ms"},
 		{FormatInt(0), "0"},
 		{FormatInt(999), "999"},
@@ -59,11 +59,11 @@ func TestFormats(t *testing.T) {
 
 func TestClockDoesNotJump(t *testing.T) {
 	at := consensus.Time(123_000_000)
-	want := len(FormatTime(at))
+	want := len(FormatTime(&view.Run{}, at))
 	for range 500 {
 		at += 777_777
-		if got := len(FormatTime(at)); at < 1_000_000_000 && got != want {
-			t.Fatalf("%q is %d bytes, want %d", FormatTime(at), got, want)
+		if got := len(FormatTime(&view.Run{}, at)); at < 1_000_000_000 && got != want {
+			t.Fatalf("%q is %d bytes, want %d", FormatTime(&view.Run{}, at), got, want)
 		}
 	}
 }
