@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"parley/consensus/sim/scenario"
 )
 
 func newFlags(name string) *pflag.FlagSet { return pflag.NewFlagSet(name, pflag.ContinueOnError) }
@@ -58,6 +60,9 @@ func numberFlag(flags *pflag.FlagSet, p *int, name string, unit, lowest, highest
 func durationFlag[T ~int64](flags *pflag.FlagSet, p *T, name string, shortest, longest time.Duration, usage string) {
 	flags.Var(&checkedFlag{time.Duration(*p).String(), func(text string) error {
 		d, err := time.ParseDuration(text)
+		if span, spanErr := scenario.ParseSpan(text); spanErr == nil { // "2min" and "3 s"
+			d, err = time.Duration(span), nil
+		}
 		if err != nil || d < shortest || d > longest {
 			return fmt.Errorf("must be a duration from %s to %s", shortest, longest)
 		}

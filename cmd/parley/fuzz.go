@@ -190,7 +190,8 @@ func newFuzzFlags(o *fuzzOptions) *pflag.FlagSet {
 	o.addFlags(f)
 	o.addReportFlags(f)
 	f.IntVar(&o.nodes, "nodes", scenario.Defaults().Nodes, "maximum number of nodes")
-	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "give up after this much `TIME`")
+	o.timeLimit = 30 * time.Second
+	durationFlag(f, &o.timeLimit, "for", 0, 10_000*time.Hour, "give up after this much `TIME`")
 	f.IntVar(&o.byzantineNodes.Count, "byzantine", 0, "number of Byzantine nodes")
 	f.Func("lie", "`NAME` of a Byzantine behavior to use (default: all); implies at least one Byzantine node", o.addLie)
 	f.BoolVar(&o.allowWipes, "wipes", false, "also wipe or destroy any disk, which voids most algorithms' guarantees")

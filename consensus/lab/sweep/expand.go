@@ -92,6 +92,7 @@ func (p *plan) expandLine(line string, sourceLine int) (err error) {
 		return err
 	}
 	line = strings.TrimSpace(keyword + " " + rest)
+	_, afterTime := scenario.CutTime(rest)
 
 	switch {
 	case keyword == "let":
@@ -102,7 +103,7 @@ func (p *plan) expandLine(line string, sourceLine int) (err error) {
 		return p.addPaperValue(strings.Fields(rest))
 	case keyword == "regions":
 		return p.addRegions(rest, sourceLine)
-	case keyword == "at" && strings.HasPrefix(rest[strings.Index(rest, " ")+1:], "partial "):
+	case keyword == "at" && strings.HasPrefix(afterTime, "partial "):
 		return p.addPartialFault(rest, sourceLine)
 	case line == "skip":
 		p.skipped = true
@@ -165,15 +166,17 @@ func (p *plan) substituteExpressions(text string) (string, error) {
 // addWindow adds the window of a "measure" line, such as "from 1s to 2s". Both parts are optional.
 func (p *plan) addWindow(words []string) (err error) {
 	var w window
-	for ; len(words) > 0 && err == nil; words = words[2:] {
+	for len(words) > 0 && err == nil {
+		moment, rest := scenario.CutTime(strings.Join(words[1:], " "))
 		switch {
-		case len(words) >= 2 && words[0] == "from":
-			w.from, err = scenario.ParseSpan(words[1])
-		case len(words) >= 2 && words[0] == "to":
-			w.to, err = scenario.ParseSpan(words[1])
+		case moment != "" && words[0] == "from":
+			w.from, err = scenario.ParseSpan(moment)
+		case moment != "" && words[0] == "to":
+			w.to, err = scenario.ParseSpan(moment)
 		default:
 			return errors.New("expected a metric, as in measure commit or measure commit from 1s to 2s")
 		}
+		words = strings.Fields(rest)
 	}
 	p.windows = append(p.windows, w)
 	return err
@@ -272,8 +275,8 @@ func (p *plan) appendVerbatim(text string, sourceLine int) {
 	}
 }
 
-// parseScript parses the first lineCount lines of the plan, for a run with that leader.
-func (p *plan) parseScript(lineCount int, leader consensus.NodeID) (scenario.Script, error) {
+// scriptText returns the first lineCount lines of the plan, for a run with that leader.
+func (p *plan) scriptText(lineCount int, leader consensus.NodeID) string {
 	var followers []consensus.NodeID
 	if p.protocol != nil && p.protocol.HasFixedTiers() { // Nodes without data, such as a controller, come last.
 		others := consensus.FirstNodes(p.nodes()).Minus(consensus.SetOf(leader))
@@ -284,7 +287,12 @@ func (p *plan) parseScript(lineCount int, leader consensus.NodeID) (scenario.Scr
 	for _, l := range p.lines[:lineCount] {
 		text.WriteString(withNodeNames(l.text, leader, followers...) + "\n")
 	}
-	script, err := scenario.ParseFor(text.String(), p.sweep.knownNames)
+	return text.String()
+}
+
+// parseScript parses the result of scriptText.
+func (p *plan) parseScript(lineCount int, leader consensus.NodeID) (scenario.Script, error) {
+	script, err := scenario.ParseFor(p.scriptText(lineCount, leader), p.sweep.knownNames)
 	if e, ok := err.(*scenario.Error); ok && e.Line > 0 {
 		e.Line = p.lines[e.Line-1].sourceLine
 	}
@@ -295,11 +303,11 @@ func (p *plan) parseScript(lineCount int, leader consensus.NodeID) (scenario.Scr
 // withNodeNames replaces the words leader, follower1, follower2 and so on in an action by names of nodes. Commands and
 // captions stay as they are. Followers that are not listed are numbered in the order of their IDs.
 func withNodeNames(line string, leader consensus.NodeID, followers ...consensus.NodeID) string {
-	action, command, hasCommand := strings.Cut(line, ":")
-	words := strings.Fields(action)
-	if len(words) < 3 || words[0] != "at" || words[2] == "mark" {
+	if !strings.HasPrefix(line, "at ") || scenario.IsMarkerLine(line) {
 		return line
 	}
+	action, command := cutCommand(line)
+	words := strings.Fields(action)
 	for i, word := range words {
 		switch id := numberAfter("follower", word); {
 		case word == "leader":
@@ -312,11 +320,20 @@ func withNodeNames(line string, leader consensus.NodeID, followers ...consensus.
 			words[i] = nodeName(id)
 		}
 	}
-	action = strings.Join(words, " ")
-	if hasCommand {
-		return action + ":" + command
+	return strings.Join(words, " ") + command
+}
+
+// cutCommand splits a line before the colon of its command, if it has one. The colons of a time of day don't count.
+func cutCommand(line string) (action, command string) {
+	for i, c := range line {
+		if c != ':' {
+			continue
+		}
+		if word := line[strings.LastIndexByte(line[:i], ' ')+1 : i]; word == "" || strings.Trim(word, "0123456789:") != "" {
+			return line[:i], line[i:]
+		}
 	}
-	return action
+	return line, ""
 }
 
 // numberAfter returns 2 for "region2" and the prefix "region", and 0 for a word of another form.

@@ -139,6 +139,10 @@ func (p *plan) measureAll(r *run) ([]Point, error) {
 	return points, nil
 }
 
+// anyLeader leads until the real leader is known. startRun parses the script again before it schedules an action that
+// depends on the leader.
+const anyLeader = 1
+
 // startRun returns the run with all its actions scheduled. If a line names the leader or a follower, startRun first runs
 // to the time of the first such line, because the leader is not known before.
 func (p *plan) startRun() (*run, error) {
@@ -154,7 +158,10 @@ func (p *plan) startRun() (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	independentCount := len(r.script.Actions) - 1
+
+	// The line may stand for several actions, and repetitions of earlier lines may follow the first of them.
+	actionLines := scenario.ActionLines(p.scriptText(firstDependent+1, anyLeader), p.sweep.knownNames)
+	independentCount := slices.Index(actionLines, firstDependent+1)
 	if err := r.world.Schedule(r.script.Actions[:independentCount]); err != nil {
 		return nil, err
 	}
@@ -172,7 +179,6 @@ func (l scriptLine) dependsOnLeader() bool {
 
 // newRun returns a run at time 0 for the first lineCount lines of the plan. No action is scheduled yet.
 func (p *plan) newRun(lineCount int) (*run, error) {
-	const anyLeader = 1 // startRun parses the script again before it schedules an action that depends on the leader.
 	script, err := p.parseScript(lineCount, anyLeader)
 	if err != nil {
 		return nil, err

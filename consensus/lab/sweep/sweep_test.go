@@ -253,15 +253,17 @@ func TestWhenALeaderCounts(t *testing.T) {
 	const cluster = "nodes 3\nlatency 10ms jitter 0s disk 0s\noption election-timeout-min 5s\noption heartbeat 10s\nfor 1s\n" +
 		"measure leaderless from 100ms\nat 0s timeout n1\nat 200ms crash n3\n"
 	for faults, want := range map[string]int64{
-		"at 300ms cut n2 > n3":                                 0,
-		"at 300ms cut n1 > n2\nat 350ms heal all":              50,
-		"at 300ms cut n2 > n1\nat 350ms heal all":              50,
-		"at 300ms loss n2 > n1 99%":                            0,
-		"at 300ms loss n2 > n1 100%\nat 360ms loss n2 > n1 0%": 60,
-		"at 300ms pause n1 70ms":                               70,
-		"at 300ms pause n2 70ms\nat 500ms pause n1 10ms":       80,
-		"at 300ms partition n1 | n2 n3\nat 330ms heal all":     30,
-		"at 300ms crash n2\nat 340ms restart n3":               40,
+		"at 300ms cut n2 > n3":                                                                 0,
+		"at 300ms cut n1 > n2\nat 350ms heal all":                                              50,
+		"at 300ms cut n2 > n1\nat 350ms heal all":                                              50,
+		"at 300ms loss n2 > n1 99%":                                                            0,
+		"at 300ms loss n2 > n1 100%\nat 360ms loss n2 > n1 0%":                                 60,
+		"at 300 ms cut leader <> follower1\nat 350ms heal all":                                 50,
+		"at 250ms every 100ms until 500ms heal all\nat 300ms cut leader > follower1 follower2": 50,
+		"at 300ms pause n1 70ms":                                                               70,
+		"at 300ms pause n2 70ms\nat 500ms pause n1 10ms":                                       80,
+		"at 300ms partition n1 | n2 n3\nat 330ms heal all":                                     30,
+		"at 300ms crash n2\nat 340ms restart n3":                                               40,
 	} {
 		if points, err := parse(t, cluster+faults).Run(0); err != nil || points[0].Value != want*sweep.One || want > 0 && points[0].At != 300*ms {
 			t.Errorf("%q: %v, %v; want %d ms from 300ms on", faults, points, err, want)

@@ -15,6 +15,7 @@ import (
 //	#1eJx…                      a recording, see Recording.Link
 //	#s=first-election           a scenario of the library
 //	#1eJx…&t=1.84s&until=3s     show this moment first, and stop at that one
+//	#1eJx…&t=14:16:00           the same with a time of day; see ResolveTimesOfDay
 //	#1eJx…&t=m3                 show the third marker first
 //	#1eJx…&view=ring,logs       show only these parts of the page
 //
@@ -27,6 +28,19 @@ type Address struct {
 	Marker   int            // the marker that is shown first, from 1; 0: none
 	Until    consensus.Time // 0: not given
 	View     []string       // some of scenario.Views, each at most once; "node" may have a number; nil: not given
+
+	atClock, untilClock string // times of day, which mean nothing before ResolveTimesOfDay
+}
+
+// ResolveTimesOfDay sets At and Until from parameters such as t=14:16:00, once the run is known. It ignores a time
+// that the run does not have.
+func (a *Address) ResolveTimesOfDay(setup *scenario.Setup) {
+	if t, err := setup.ParseMoment(a.atClock); err == nil {
+		a.At, a.HasAt, a.Marker = t, true, 0
+	}
+	if t, err := setup.ParseMoment(a.untilClock); err == nil {
+		a.Until = t
+	}
 }
 
 // ParseAddress reads an address, or a whole link, after applying [Clean] to it. An error is an *Error.
@@ -86,6 +100,7 @@ func Clean(text string) string {
 func (a *Address) setParameter(key, value string) {
 	switch key {
 	case "t": // a time or a marker; the last one counts
+		a.atClock = timeOfDayIn(value)
 		if t, ok := parseMoment(value); ok {
 			a.At, a.HasAt = t, true
 			a.Marker = 0
@@ -94,12 +109,21 @@ func (a *Address) setParameter(key, value string) {
 			a.Marker = n
 		}
 	case "until":
+		a.untilClock = timeOfDayIn(value)
 		if t, ok := parseMoment(value); ok {
 			a.Until = t
 		}
 	case "view":
 		a.View = parseView(value)
 	}
+}
+
+// timeOfDayIn returns a parameter's value if it is meant as a time of day, and otherwise "".
+func timeOfDayIn(value string) string {
+	if strings.Contains(value, ":") {
+		return value
+	}
+	return ""
 }
 
 // String returns the address with its #.

@@ -75,6 +75,8 @@ const (
 	fieldParameters // the bit of parameter 1; the other parameters follow
 
 	fieldClientNames = 1 << 48 // leaves room for more parameters
+	fieldHosts       = fieldClientNames << 1
+	fieldStart       = fieldClientNames << 2
 )
 
 // encodeBinary returns the binary form of a valid recording.
@@ -247,6 +249,12 @@ func (r *Recording) changedFields(defaults *scenario.Setup) (fields uint64) {
 	if len(s.ClientNames) > 0 {
 		fields |= fieldClientNames
 	}
+	if len(s.Hosts) > 0 {
+		fields |= fieldHosts
+	}
+	if s.HasStart {
+		fields |= fieldStart
+	}
 	return fields
 }
 
@@ -256,7 +264,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 	fields := r.changedFields(defaults)
 	c.Uint64(&fields)
 	firstUnknownBit := uint64(fieldParameters) << (len(setup.Parameters) - 1) // the bit after that of the last parameter
-	if fields&^fieldClientNames >= firstUnknownBit {
+	if fields&^(fieldClientNames|fieldHosts|fieldStart) >= firstUnknownBit {
 		c.Fail("it has an unknown field")
 	}
 
@@ -294,7 +302,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 		})
 	}
 	if has(fieldRulesOff) {
-		wire.List(c, &setup.RulesOff, scenario.RulesOffMax, func(c *wire.Coder, v *string) { c.Text(v, scenario.NameMax) })
+		wire.List(c, &setup.RulesOff, scenario.RulesOffMax, codeName)
 	}
 	if has(fieldDisks) {
 		codeDisks(c, setup)
@@ -306,10 +314,23 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 		}
 	}
 
+	codeLabels(c, setup, has)
+}
+
+// codeLabels encodes the fields that do not affect the run: the names of clients and hosts, and the time of day.
+func codeLabels(c *wire.Coder, setup *scenario.Setup, has func(bit uint64) bool) {
 	if has(fieldClientNames) {
-		wire.List(c, &setup.ClientNames, consensus.ClientsMax, func(c *wire.Coder, v *string) { c.Text(v, scenario.NameMax) })
+		wire.List(c, &setup.ClientNames, consensus.ClientsMax, codeName)
+	}
+	if has(fieldHosts) {
+		wire.List(c, &setup.Hosts, consensus.NodesMax, codeName)
+	}
+	if setup.HasStart = has(fieldStart); setup.HasStart {
+		codeValue(c, (*int64)(&setup.Starts))
 	}
 }
+
+func codeName(c *wire.Coder, name *string) { c.Text(name, scenario.NameMax) }
 
 // diskCount returns the number of disks that are not empty.
 func diskCount(s *scenario.Setup) (n int) {

@@ -90,7 +90,7 @@ func (t *textReader) readLines(text string) (string, error) {
 	lineNumber := 0
 	for _, line := range scenario.Lines(text) {
 		lineNumber++
-		consumed, err := t.readLine(firstWords(line))
+		consumed, err := t.readLine(line)
 		if err != nil {
 			return "", &scenario.Error{Line: lineNumber, Text: lineExcerpt(line), Why: phrase.Of(err)}
 		}
@@ -164,7 +164,8 @@ type textReader struct {
 }
 
 // readLine reads a line. It returns false if the line is part of the script.
-func (t *textReader) readLine(words []string) (consumed bool, err error) {
+func (t *textReader) readLine(line string) (consumed bool, err error) {
+	words := firstWords(line)
 	if len(words) == 0 || words[0][0] == '#' {
 		return false, nil
 	}
@@ -176,16 +177,15 @@ func (t *textReader) readLine(words []string) (consumed bool, err error) {
 	case "end":
 		err = t.readEnd(words)
 	default:
-		return false, t.trackScriptLine(words)
+		return false, t.trackScriptLine(words[0] == "at" && !scenario.IsMarkerLine(line))
 	}
 	t.isRecording = true
 	return true, err
 }
 
 // trackScriptLine records that a digest is due after an action. It returns an error if the line is out of place.
-func (t *textReader) trackScriptLine(words []string) error {
-	isMarker := len(words) >= 3 && words[2] == "mark"
-	if words[0] == "at" && !isMarker { // an action
+func (t *textReader) trackScriptLine(isAction bool) error {
+	if isAction {
 		if t.digestDue && t.recording.KnownDigits > 0 {
 			return errors.New("the action above needs its digest on the next line")
 		}

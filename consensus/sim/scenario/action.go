@@ -146,7 +146,7 @@ func ParseActionFor(line string, setup *Setup, p *spec.Protocol) (Action, error)
 	if strings.ContainsAny(line, "\r\n") {
 		return Action{}, &Error{Text: clip(line), Why: "write the action on one line"}
 	}
-	a, err := parseAction(scanner{rest: line, protocol: p}, setup)
+	a, err := parseAction(scanner{rest: line, protocol: p, hosts: setup.Hosts}, setup)
 	if err != nil {
 		return Action{}, &Error{Text: clip(line), Why: phrase.Of(err)}
 	}
@@ -157,9 +157,16 @@ func parseAction(s scanner, setup *Setup) (a Action, err error) {
 	if s.next() != "at" {
 		return a, errors.New("an action starts with its time: at 1s crash n3")
 	}
-	if a.At, err = ParseSpan(s.next()); err != nil {
+	at, err := setup.ParseMoment(s.nextValue())
+	if err != nil {
 		return a, err
 	}
+	return parseActionAt(at, s, setup)
+}
+
+// parseActionAt reads what follows the time of a single action.
+func parseActionAt(at consensus.Time, s scanner, setup *Setup) (a Action, err error) {
+	a.At = at
 	word := s.next()
 	// In "operator: transfer n2", no space separates the first word from the colon.
 	if operator := actionTable[Operate].word; strings.HasPrefix(word, operator+":") {
@@ -173,7 +180,7 @@ func parseAction(s scanner, setup *Setup) (a Action, err error) {
 		a.Kind = Byzantine
 	}
 	if a.Kind.Has(FieldCommand) {
-		err = a.parseCommand(s.rest)
+		err = a.parseCommand(&s)
 	} else {
 		err = a.parseFields(&s)
 	}
@@ -231,7 +238,7 @@ func (a *Action) parseField(field Field, s *scanner) (err error) {
 	var number uint64
 	switch field {
 	case FieldNode, FieldClient, FieldEndpoint, FieldNewNode:
-		a.Node, err = parseEndpoint(s.next())
+		a.Node, err = s.nextEndpoint()
 	case FieldLink:
 		return a.parseLink(s)
 	case FieldTimer:
@@ -259,14 +266,14 @@ func (a *Action) parseField(field Field, s *scanner) (err error) {
 	case FieldOptionValue:
 		a.Value, a.Verbatim, err = s.nextOptionValue(a.Text)
 	case FieldParameterValue:
-		a.Value, err = a.Parameter.Info().parse(s.next())
+		a.Value, err = a.Parameter.Info().parse(s.nextValue())
 	case FieldDelay, FieldPause:
-		a.Value, err = parseNanoseconds(s.next())
+		a.Value, err = parseNanoseconds(s.nextValue())
 	case FieldOffset:
 		if s.next() != "offset" {
 			return errClockSyntax
 		}
-		a.Value, err = parseNanoseconds(s.next())
+		a.Value, err = parseNanoseconds(s.nextValue())
 	case FieldDrift:
 		if s.next() != "drift" {
 			return errClockSyntax
@@ -292,6 +299,8 @@ func (a *Action) parseNextMessage(s *scanner) error {
 	return a.parseLink(s)
 }
 
+var errLinkSyntax = errors.New("write a link as n1 > n2, with spaces around the arrow")
+
 // parseLink reads a link. Instead of a link, a Heal may have "all", and a SetParameter may have a node or nothing.
 func (a *Action) parseLink(s *scanner) (err error) {
 	if a.Kind == Heal && s.peek() == "all" {
@@ -304,34 +313,40 @@ func (a *Action) parseLink(s *scanner) (err error) {
 	if a.Kind == SetParameter && !s.nextIsEndpoint() {
 		return nil
 	}
-	if a.Node, err = parseEndpoint(s.next()); err != nil {
+	if a.Node, err = s.nextEndpoint(); err != nil {
 		return err
 	}
 	if a.Kind == SetParameter && !s.nextIsEndpoint() && s.peek() != ">" {
 		return nil
 	}
-	if s.next() != ">" {
-		return errors.New("write a link as n1 > n2, with spaces around the arrow")
+	if a.isMisspelledSource(s) {
+		if _, err := s.nextEndpoint(); err != nil {
+			return err
+		}
+		return errLinkSyntax
 	}
-	a.Peer, err = parseEndpoint(s.next())
+	if s.next() != ">" {
+		return errLinkSyntax
+	}
+	a.Peer, err = s.nextEndpoint()
 	return err
 }
 
 // parseCommand reads the rest of the line of a client's request or of an operator.
-func (a *Action) parseCommand(text string) (err error) {
+func (a *Action) parseCommand(line *scanner) (err error) {
 	errNoColon := errors.New("expected a colon before the command; write request c1: set x 3")
 	errBadSender := errors.New("write a request as request c1: set x 3, or request c1 via n2: set x 3")
 	if a.Kind == Operate {
 		errBadSender = errors.New("write an operation as operator: transfer n2, or operator via n1: transfer n2")
 		errNoColon = errBadSender
 	}
-	sender, command, ok := cutAndTrim(text, ":")
+	sender, command, ok := cutAndTrim(line.rest, ":")
 	if !ok {
 		return errNoColon
 	}
-	s := scanner{rest: sender}
+	s := line.with(sender)
 	if a.Kind == Request {
-		if a.Node, err = parseEndpoint(s.next()); err != nil {
+		if a.Node, err = s.nextEndpoint(); err != nil {
 			return err
 		}
 	}
@@ -339,11 +354,14 @@ func (a *Action) parseCommand(text string) (err error) {
 		if s.next() != "via" {
 			return errBadSender
 		}
-		if a.Peer, err = parseEndpoint(s.next()); err != nil {
+		if a.Peer, err = s.nextEndpoint(); err != nil {
 			return err
 		}
 	}
 	a.Text, err = parseText(command, "command")
+	if a.Kind == Operate {
+		a.Text = s.resolveOperands(a.Text)
+	}
 	return cmp.Or(s.expectEnd(), err)
 }
 
@@ -351,8 +369,8 @@ func (a *Action) parseCommand(text string) (err error) {
 func (a *Action) parseGroups(s *scanner) error {
 	var group consensus.NodeSet
 	for {
-		word := s.next()
-		if word == "|" || word == "" {
+		if word := s.peek(); word == "|" || word == "" {
+			s.next()
 			if group.Len() == 0 {
 				return errors.New("a group is empty; write partition n1 n2 | n3 n4 n5")
 			}
@@ -363,7 +381,7 @@ func (a *Action) parseGroups(s *scanner) error {
 			}
 			continue
 		}
-		id, err := parseEndpoint(word)
+		id, err := s.nextEndpoint()
 		if err != nil {
 			return err
 		}

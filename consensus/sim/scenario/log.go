@@ -40,8 +40,8 @@ const (
 // collectLogLine saves a log line until the setup is complete. buildDisk then parses its head and entries.
 func (p *parser) collectLogLine(s *scanner) error {
 	head, entries, _ := cutAndTrim(s.takeRest(), ":")
-	headScanner := scanner{rest: head}
-	id, err := parseEndpoint(headScanner.next())
+	headScanner := s.with(head)
+	id, err := headScanner.nextEndpoint()
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (p *parser) parseEntries(rest string, sender consensus.NodeID) (disk spec.D
 		var text string
 		text, rest, more = cutAndTrim(rest, "|")
 		entry, err := ParseEntry(p.protocol, disk.Log, text)
-		if err != nil {
+		if err := cmp.Or(p.checkNoComment(text), err); err != nil {
 			return disk, err
 		}
 		if hasCommand := entry.Seq > 0; hasCommand {
@@ -132,6 +132,18 @@ func (p *parser) parseEntries(rest string, sender consensus.NodeID) (disk spec.D
 		disk.Log = append(disk.Log, entry)
 	}
 	return disk, nil
+}
+
+// checkNoComment returns an error if a handwritten entry ends in a comment. A value such as #fff is none.
+func (p *parser) checkNoComment(entry string) error {
+	_, command := CutWord(entry)
+	if !p.isHandwritten || !hasCommentSign(entry) || strings.HasPrefix(command, `"`) {
+		return nil
+	}
+	if strings.Contains(" "+entry+" ", " # ") || p.checkCommand(command) != nil {
+		return errComment
+	}
+	return nil
 }
 
 // EmptySlot stands in a log line for a slot in which an acceptor has accepted nothing.
@@ -191,7 +203,7 @@ func (p *parser) sequenceNumber(e consensus.Entry, index consensus.Index) uint32
 
 // parseTermAndVote reads the part of a log line before the colon.
 func (p *parser) parseTermAndVote(text string, disk *spec.Disk) (err error) {
-	s := scanner{rest: text}
+	s := scanner{rest: text, hosts: p.script.Setup.Hosts}
 	if s.peek() == p.protocol.TermWord {
 		s.next()
 		highestEntryTerm := disk.Term
@@ -215,7 +227,7 @@ func (p *parser) parseTermAndVote(text string, disk *spec.Disk) (err error) {
 
 	if s.peek() == "vote" {
 		s.next()
-		if disk.Vote, err = parseEndpoint(s.next()); err != nil {
+		if disk.Vote, err = s.nextEndpoint(); err != nil {
 			return err
 		}
 		if err = p.script.Setup.checkNode(disk.Vote); err != nil {
@@ -326,10 +338,11 @@ func formatTerm(protocol *spec.Protocol, t consensus.Term) string {
 	return strconv.Itoa(round) + "." + endpointName(consensus.NodeID(proposer))
 }
 
-// formatLogCommand is like formatText, but also escapes "|", which separates the entries of a log line.
+// formatLogCommand is like formatText, but also escapes "|", which separates the entries of a log line, and quotes
+// what would look like a comment.
 func formatLogCommand(command string) string {
 	text := formatText(command)
-	if !strings.Contains(text, "|") {
+	if !strings.Contains(text, "|") && !hasCommentSign(text) {
 		return text
 	}
 	return strings.ReplaceAll(strconv.Quote(command), "|", `\x7c`)

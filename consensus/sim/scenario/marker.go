@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 
 	"parley/consensus"
@@ -40,22 +41,26 @@ func (m Marker) String() string {
 	return "at " + FormatSpan(m.At) + " mark " + formatText(m.Caption)
 }
 
-// parseMarker reads the line of a marker. It returns false if the line is an action.
-func parseMarker(line string) (m Marker, isMarker bool, err error) {
-	s := scanner{rest: line}
-	s.next() // "at"
-	timeText := s.next()
-	if s.peek() != "mark" {
-		return m, false, nil
+// IsMarkerLine reports whether a line of a script is meant to be a marker.
+func IsMarkerLine(line string) bool {
+	s := scanner{rest: trimLine(line)}
+	isTimed := s.next() == "at"
+	s.nextValue()
+	return isTimed && s.next() == "mark"
+}
+
+// parseMarker reads the caption that follows "mark", and adds the marker.
+func (p *parser) parseMarker(at consensus.Time, s *scanner) error {
+	caption, err := parseText(s.takeRest(), "caption")
+	m := Marker{at, caption}
+	if err := cmp.Or(err, m.Validate(), p.checkTypedText(caption)); err != nil {
+		return err
 	}
-	s.next()
-	if m.At, err = ParseSpan(timeText); err == nil {
-		m.Caption, err = parseText(s.takeRest(), "caption")
+	if len(p.script.Markers) == MarkersMax {
+		return phrase.Errorf("a script can have at most {1} markers", MarkersMax)
 	}
-	if err == nil {
-		err = m.Validate()
-	}
-	return m, true, err
+	p.script.Markers = append(p.script.Markers, m)
+	return nil
 }
 
 // checkMarkers returns an error if a marker is out of its bounds or not in the order of time.

@@ -99,7 +99,7 @@ func ParseOptionOf(p *spec.Protocol, name, text string) (int64, error) {
 
 // nextOptionValue consumes the value of the named option. It returns either the value or, for Edit, its text.
 func (s *scanner) nextOptionValue(name string) (v int64, verbatim string, err error) {
-	text := s.next()
+	text := s.nextValue()
 	switch {
 	case s.protocol != nil:
 		v, err = ParseOptionOf(s.protocol, name, text)

@@ -54,9 +54,15 @@ func (s *Setup) writeLines(p *spec.Protocol, writeLine func(string), logLineFor 
 	writeLine(s.engineLine())
 	writeLine("machine " + s.Machine)
 	writeLine("nodes " + strconv.Itoa(s.Nodes))
+	if len(s.Hosts) > 0 {
+		writeLine("hosts " + strings.Join(s.Hosts, " "))
+	}
 	writeLine("clients " + strconv.Itoa(s.Clients))
 	if len(s.ClientNames) > 0 {
 		writeLine("names " + strings.Join(s.ClientNames, " "))
+	}
+	if s.HasStart {
+		writeLine("starts " + formatTimeOfDay(s.Starts))
 	}
 	writeLine("seed " + strconv.FormatUint(s.Seed, 10))
 	writeLine(s.parameterLine(Latency, Reorder))

@@ -18,6 +18,14 @@ type scanner struct {
 	rest          string
 	protocol      *spec.Protocol // describes the options; may be nil
 	keepsVerbatim bool           // without a protocol, the values of options are kept as text
+	hosts         []string       // see Setup.Hosts
+}
+
+// with returns a scanner like s for another text.
+func (s *scanner) with(text string) scanner {
+	other := *s
+	other.rest = text
+	return other
 }
 
 // next consumes and returns the next word. It returns "" at the end of the line.
@@ -38,7 +46,7 @@ func (s *scanner) peek() string {
 
 // nextIsEndpoint reports whether the next word names a node or a client, or is meant to.
 func (s *scanner) nextIsEndpoint() bool {
-	_, ok := endpointNamed(s.peek())
+	_, ok := endpointNamed(s.resolveHost(s.peek()))
 	return ok || s.peek() == leaderWord
 }
 
@@ -80,7 +88,7 @@ func clip(s string) string { return phrase.Clip(s, clipBytesMax) }
 // quote returns a text for an error message: shortened, in quotation marks and on one line.
 func quote(s string) string {
 	s = clip(s)
-	if isPrintableLine(s) {
+	if isPrintableLine(s) && checkDirection(s) == nil {
 		return `"` + s + `"`
 	}
 	return strconv.Quote(s)

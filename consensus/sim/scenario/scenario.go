@@ -25,7 +25,10 @@
 //	validate.go  what is allowed: in general (Validate), and for one algorithm (ValidateFor)
 //	typing.go    line ends, spaces and slips, as all typed formats read them
 //	typo.go      suggestions for misspelled words
-//	value.go     times, shares, rates and numbers as text
+//	hosts.go     the names of nodes and clients
+//	shorthand.go lines with several nodes, and repetitions
+//	time.go      durations and times of day as text
+//	value.go     shares, rates and numbers as text
 //	scanner.go   words, quoted texts, and names of nodes
 package scenario
 

@@ -23,7 +23,8 @@ func (p *parser) recordSetting(setting string) error {
 
 // settingWords are the words with which a line of the setup can begin, apart from the names of parameters.
 var settingWords = []string{
-	"title", "figure", "engine", "machine", "nodes", "clients", "names", "seed", "preset", "option", "off", "stored", "log", "for",
+	"title", "figure", "engine", "machine", "nodes", "hosts", "clients", "names", "seed", "preset", "option", "off", "stored", "log",
+	"starts", "for",
 }
 
 // parseSetting reads the rest of a line that begins with one of settingWords.
@@ -37,7 +38,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		return p.collectLogLine(s)
 	case "title":
 		script.Title, err = parseText(s.takeRest(), word)
-		err = cmp.Or(err, CheckTitle(script.Title))
+		err = cmp.Or(err, CheckTitle(script.Title), p.checkTypedText(script.Title))
 	case "figure":
 		_, err = parseFigure(s.takeRest())
 	case "engine":
@@ -55,15 +56,18 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		if err := CheckTypedNames(s.rest); err != nil && p.isHandwritten {
 			return err
 		}
-		setup.ClientNames = []string{s.next()}
-		for s.rest != "" {
-			setup.ClientNames = append(setup.ClientNames, s.next())
-		}
-		err = setup.checkClientNames()
+		setup.ClientNames = s.remainingWords()
+		err = cmp.Or(setup.checkClientNames(), setup.checkHosts())
+	case "hosts":
+		setup.Hosts = s.remainingWords()
+		err = setup.checkHosts()
+	case "starts":
+		setup.Starts, err = parseTimeOfDay(s.next())
+		setup.HasStart = true
 	case "seed":
 		setup.Seed, err = parseCount(s.next(), word, 0, math.MaxUint64)
 	case "for":
-		if script.Duration, err = ParseSpan(s.next()); err == nil && script.Duration == 0 {
+		if script.Duration, err = ParseSpan(s.nextValue()); err == nil && script.Duration == 0 {
 			return errors.New("the time must be longer than 0s; omit the line if it does not matter")
 		}
 		err = cmp.Or(err, checkTime(script.Duration))
@@ -100,7 +104,7 @@ func (s *Setup) parseEngine(line *scanner) (err error) {
 
 // parseStored reads a "stored" line, and appends its bytes to the disk of the node.
 func (p *parser) parseStored(s *scanner) error {
-	id, err := parseEndpoint(s.next())
+	id, err := s.nextEndpoint()
 	if err != nil {
 		return err
 	}
@@ -154,9 +158,17 @@ func (a *Action) parameterSetting() string {
 // parseParameters reads the rest of a line of parameters. d is the first of them.
 func (p *parser) parseParameters(d Parameter, s *scanner) error {
 	for {
-		if err := p.parseOneParameter(d, s); err != nil {
+		singles, err := s.splitTargets("")
+		if err != nil {
 			return err
 		}
+		for _, single := range singles {
+			*s = single
+			if err := p.parseOneParameter(d, s); err != nil {
+				return err
+			}
+		}
+
 		if s.rest == "" {
 			return nil
 		}

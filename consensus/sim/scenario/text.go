@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -138,7 +139,9 @@ func (p *parser) parseLines(text string) error {
 		}
 	}
 
-	for _, line := range Lines(text) {
+	lines := Lines(text)
+	p.hosts = hostsOf(lines)
+	for _, line := range lines {
 		p.lineNumber++
 		line = trimLine(line)
 		if line == "" || line[0] == '#' {
@@ -153,7 +156,11 @@ func (p *parser) parseLines(text string) error {
 		}
 	}
 
-	return p.finishSetup()
+	if err := p.finishSetup(); err != nil {
+		return err
+	}
+	p.sortActions()
+	return p.checkOptionChanges(lines)
 }
 
 // LooksLikeScript reports whether a text is meant to be a script or a recording, valid or not. It tests how the first two
@@ -182,11 +189,12 @@ type parser struct {
 	lineNumber    int // of the current line, from 1
 	lineText      string
 	setupDone     bool
-	lastTime      consensus.Time        // the time of the last action or marker
+	lastTime      consensus.Time        // the time after "at" in the last line that has one
 	settingLines  map[string]sourceLine // by setting: "nodes", "option heartbeat"
 	logLines      []logLine
 	logs          []initialLog   // of the log lines that have been parsed
 	actionLines   []int          // the line number of each action
+	hosts         []string       // of the line "hosts", even before it is reached
 	preset        string         // the name in the preset line, if there is one
 	lastAddedNode int            // the highest node that an Add has created; 0: none
 	catalog       *Catalog       // nil: any names are allowed
@@ -208,7 +216,7 @@ type sourceLine struct {
 // scan returns a scanner for a line. If the catalog lacks the engine, options are left unread, because finishSetup has
 // the more useful error.
 func (p *parser) scan(line string) scanner {
-	return scanner{rest: line, protocol: p.protocol, keepsVerbatim: p.defersLines || p.catalog != nil}
+	return scanner{rest: line, protocol: p.protocol, keepsVerbatim: p.defersLines || p.catalog != nil, hosts: p.hosts}
 }
 
 // parseLine reads a line that is neither empty nor a comment.
@@ -217,7 +225,7 @@ func (p *parser) parseLine(line string) error {
 	s := p.scan(line)
 	word := s.next()
 	if word == "at" {
-		return p.parseTimedLine(line)
+		return p.parseTimedLine(&s)
 	}
 
 	isSetting := slices.Contains(settingWords, word)
@@ -235,7 +243,7 @@ func (p *parser) parseLine(line string) error {
 			clip(line))
 	case isParameter:
 		return p.parseParameters(parameter, &s)
-	case actionNamed(word) != 0 || word == "mark":
+	case actionNamed(word) != 0 || word == "mark" || word == "every":
 		return phrase.Errorf("an action needs a time: at 1s {1}", clip(line))
 	}
 
@@ -246,26 +254,38 @@ func (p *parser) parseLine(line string) error {
 		quote(word), strings.Join(settingWords, ", "), strings.Join(parameterNames(), ", "))
 }
 
-// parseTimedLine reads an action or a marker. The first such line ends the setup.
-func (p *parser) parseTimedLine(line string) error {
+// parseTimedLine reads what follows "at": actions or a marker. The first such line ends the setup.
+func (p *parser) parseTimedLine(s *scanner) error {
 	if err := p.finishSetup(); err != nil {
 		return err
 	}
-	m, isMarker, err := parseMarker(line)
-	switch {
-	case err != nil:
+	when, err := s.nextSchedule(&p.script.Setup)
+	if err != nil {
 		return err
-	case isMarker:
-		return p.addMarker(m)
 	}
-	return p.parseAndAddAction(line)
+	if s.peek() == "mark" {
+		s.next()
+		return cmp.Or(p.parseMarker(when.first, s), p.advanceTime(when.first))
+	}
+
+	singles, err := s.splitAction()
+	if err != nil {
+		return err
+	}
+	firstAction := len(p.script.Actions)
+	for _, single := range singles {
+		if err := p.parseAndAddAction(when.first, single); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(p.advanceTime(when.first), p.repeatActions(firstAction, when))
 }
 
-// parseAndAddAction reads an action line. The action may name nodes that earlier actions have added.
-func (p *parser) parseAndAddAction(line string) error {
+// parseAndAddAction reads a single action. It may name nodes that earlier actions have added.
+func (p *parser) parseAndAddAction(at consensus.Time, s scanner) error {
 	grownSetup := p.script.Setup
 	grownSetup.Nodes = max(grownSetup.Nodes, p.lastAddedNode)
-	a, err := parseAction(p.scan(line), &grownSetup)
+	a, err := parseActionAt(at, s, &grownSetup)
 	if err != nil {
 		return err
 	}
@@ -281,12 +301,6 @@ func (p *parser) parseAndAddAction(line string) error {
 				return err
 			}
 		}
-		if a.Kind == SetOption {
-			p.options[p.protocol.OptionIndex(a.Text)] = a.Value
-			if err := CheckRequirements(p.protocol, p.options); err != nil {
-				return err
-			}
-		}
 	}
 	return p.addAction(a)
 }
@@ -298,22 +312,17 @@ func (p *parser) addAction(a Action) error {
 	}
 	p.script.Actions = append(p.script.Actions, a)
 	p.actionLines = append(p.actionLines, p.lineNumber)
-	return p.advanceTime(a.At)
-}
-
-// addMarker adds a marker, unless there are too many.
-func (p *parser) addMarker(m Marker) error {
-	if len(p.script.Markers) == MarkersMax {
-		return phrase.Errorf("a script can have at most {1} markers", MarkersMax)
-	}
-	p.script.Markers = append(p.script.Markers, m)
-	return p.advanceTime(m.At)
+	return nil
 }
 
 // advanceTime records the time of the current line. It returns an error if the line above has a later time.
 func (p *parser) advanceTime(t consensus.Time) error {
 	if t < p.lastTime {
-		return phrase.Errorf("the line above is later, at {1}; list lines chronologically", FormatSpan(p.lastTime))
+		above := FormatSpan(p.lastTime)
+		if timeOfDay, ok := p.script.Setup.TimeOfDay(p.lastTime); ok {
+			above = formatTimeOfDay(timeOfDay)
+		}
+		return phrase.Errorf("the line above is later, at {1}; list lines chronologically", above)
 	}
 	p.lastTime = t
 	return nil

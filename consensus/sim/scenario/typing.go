@@ -58,7 +58,31 @@ func CheckTypedNames(list string) error {
 	if strings.ContainsAny(list, ",;，；、\u3000"+noBreakSpace+CurlyQuotes) {
 		return errors.New("separate names with plain spaces, without commas or quotation marks: names Alice Bob")
 	}
+	if hasCommentSign(list) {
+		return errComment
+	}
+	return checkDirection(list)
+}
+
+var errComment = errors.New("a comment needs a line of its own; here, # and what follows would be taken as data")
+
+// hasCommentSign reports whether a word of the text begins with #.
+func hasCommentSign(text string) bool { return strings.Contains(" "+PlainSpaces(text), " #") }
+
+// checkDirection returns an error if a text has a character that overrides the direction of what follows it.
+func checkDirection(text string) error {
+	if strings.ContainsAny(text, "\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069") {
+		return errors.New("remove the invisible control character that changes the direction of the text")
+	}
 	return nil
+}
+
+// checkTypedText is checkDirection for a handwritten title or caption. Stored runs with such a character still open.
+func (p *parser) checkTypedText(text string) error {
+	if !p.isHandwritten {
+		return nil
+	}
+	return checkDirection(text)
 }
 
 // CommaInNumber returns the index of the first comma between two digits, or -1.

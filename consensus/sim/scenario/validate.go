@@ -21,22 +21,12 @@ func (s *Setup) Validate() error {
 	if s.Clients < 0 || s.Clients > consensus.ClientsMax {
 		return phrase.Errorf("a run can have {1} clients, not {2}", rangeText(0, consensus.ClientsMax), s.Clients)
 	}
-	return cmp.Or(s.checkClientNames(), s.checkParameters(), s.checkOptions(), s.checkRulesOff(), s.checkDisks())
+	return cmp.Or(s.checkClientNames(), s.checkHosts(), s.checkStart(), s.checkParameters(), s.checkOptions(), s.checkRulesOff(), s.checkDisks())
 }
 
 func (s *Setup) checkNodeCount(least int) error {
 	if s.Nodes < least || s.Nodes > consensus.NodesMax {
 		return phrase.Errorf("a run can have {1} nodes, not {2}", rangeText(uint64(least), consensus.NodesMax), s.Nodes)
-	}
-	return nil
-}
-
-func (s *Setup) checkClientNames() error {
-	for i, name := range s.ClientNames {
-		isWord := name != "" && len(name) <= NameMax && isPrintableLine(name) && !strings.ContainsAny(name, " {}"+decimalDigits)
-		if !isWord || i >= consensus.ClientsMax || slices.Contains(s.ClientNames[:i], name) {
-			return errors.New("give each client a different name, one word without digits: names Alice Bob")
-		}
 	}
 	return nil
 }

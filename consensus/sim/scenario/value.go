@@ -8,34 +8,6 @@ import (
 	"parley/internal/phrase"
 )
 
-// FormatSpan returns a duration without rounding, in the largest unit that fits: "1.2034567s",
-// "10ms", "0s". ParseSpan reads it.
-func FormatSpan(t consensus.Duration) string { return t.String() }
-
-// ParseSpan reads a duration: a number, which may have decimals, with the unit s, ms, us or ns. 0
-// needs no unit. Fractions of a nanosecond are an error. Errors are written for the user.
-func ParseSpan(text string) (consensus.Duration, error) {
-	t, err := parseNanoseconds(text)
-	return consensus.Duration(t), err
-}
-
-// parseNanoseconds is ParseSpan for the values of parameters and options.
-func parseNanoseconds(text string) (int64, error) {
-	_, unit := splitUnit(text)
-	scale := consensus.Duration(1)
-	switch unit {
-	case "s":
-		scale = consensus.Second
-	case "ms":
-		scale = consensus.Millisecond
-	case "us", "µs", "μs":
-		scale = consensus.Microsecond
-	default:
-		unit = "ns"
-	}
-	return parseScaled(text, unit, int64(scale), "{1} is not a time; write it as 1.5s, 10ms, 200us or 50ns")
-}
-
 // parseScaled reads a decimal number with the given unit, and multiplies it by scale, a power of ten. It never rounds.
 // 0 needs no unit. If the text is not such a number, the error is made from errorFormat and the text.
 func parseScaled(text, unit string, scale int64, errorFormat string) (int64, error) {
@@ -43,9 +15,8 @@ func parseScaled(text, unit string, scale int64, errorFormat string) (int64, err
 		return 0, nil
 	}
 	number, givenUnit := splitUnit(text)
-	whole, fraction, hasPoint := strings.Cut(number, ".")
-	isNumber := isDigits(strings.TrimPrefix(whole, "-")) && (!hasPoint || isDigits(fraction))
-	if givenUnit != unit || !isNumber {
+	whole, fraction, _ := strings.Cut(number, ".")
+	if givenUnit != unit || !isUnsignedDecimal(strings.TrimPrefix(number, "-")) {
 		return 0, phrase.Errorf(errorFormat, quote(text))
 	}
 	zeros := strconv.FormatInt(scale, 10)[1:] // one zero for each decimal place that is allowed
@@ -85,6 +56,12 @@ func splitUnit(text string) (number, unit string) {
 func isDecimal(text string) bool {
 	number, unit := splitUnit(text)
 	return unit == "" && number != "" && number != "-" && number != "."
+}
+
+// isUnsignedDecimal reports whether text is a number such as 3 or 0.5.
+func isUnsignedDecimal(text string) bool {
+	whole, fraction, hasPoint := strings.Cut(text, ".")
+	return isDigits(whole) && (!hasPoint || isDigits(fraction))
 }
 
 const decimalDigits = "0123456789"

@@ -30,12 +30,16 @@ func TestSpansAreExact(t *testing.T) {
 			t.Fatalf("%d is written %s and read %d, %v", v, scenario.FormatSpan(v), got, err)
 		}
 	})
-	for _, text := range []string{"", "1", "ms", "-", "-ms", ".5s", "5.s", "1e3s", "+1s", "1 s", "1,5s", "1.2.3s", "--1s", "1h", "0.0000000001s", "9223372036854775808ns"} {
+	for _, text := range []string{"", "1", "ms", "-", "-ms", ".5s", "5.s", "1e3s", "+1s", "1s 1s", "1s2m", "1m30", "1 2s", "1m-1s", "2562048h", "1,5s", "1.2.3s", "--1s", "1d", "0.0000000001s", "9223372036854775808ns"} {
 		if v, err := scenario.ParseSpan(text); err == nil {
 			t.Errorf("%q was read as %d", text, v)
 		}
 	}
-	for text, want := range map[string]consensus.Duration{"1µs": 1000, "1μs": 1000, "1.500000000000s": 1_500_000_000, "0": 0, "-0s": 0, "007ms": 7_000_000} {
+	for text, want := range map[string]consensus.Duration{
+		"10m": 600e9, "4m30s": 270e9, "1h": 3600e9, "2min": 120e9, "3 s": 3e9, "1.5 min": 90e9, "-1m1s": -61e9, "1 h 2 min 3 s": 3723e9,
+		"3\u202fmin 20\u202fs": 200e9, "4\u2009min\u00a030.5\u2009s": 270.5e9, "259\u202f002.390\u202fms": 259_002_390_000,
+		"1µs": 1000, "1μs": 1000, "1.500000000000s": 1_500_000_000, "0": 0, "-0s": 0, "007ms": 7_000_000,
+	} {
 		if v, err := scenario.ParseSpan(text); err != nil || v != want {
 			t.Errorf("%q was read as %d, %v; want %d", text, v, err, want)
 		}

@@ -45,7 +45,6 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 	if err != nil {
 		return rec, linked, err
 	}
-	linked = frame.Linked{At: address.At, HasAt: address.HasAt, Until: address.Until, View: address.View}
 	if address.Scenario == "" {
 		rec, err = replay.ReadLink(address.Code)
 		linked.IsRecording = true
@@ -53,11 +52,15 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 	} else if script, ok := library.Script(address.Scenario, catalog.Known()); ok {
 		rec.Script = script
 		linked.End = script.Duration
-		linked.Until = cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
+		linked.Until = script.Duration // Playing stops where the scenario ends.
 	} else {
 		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it",
 			address.Scenario)
 	}
+
+	address.ResolveTimesOfDay(&rec.Script.Setup)
+	linked.At, linked.HasAt, linked.View = address.At, address.HasAt, address.View
+	linked.Until = cmp.Or(address.Until, linked.Until)
 	if markers := rec.Script.Markers; address.Marker > 0 && address.Marker <= len(markers) {
 		linked.At, linked.HasAt = markers[address.Marker-1].At, true
 	}

@@ -17,6 +17,10 @@ import (
 // Name generates names of engines, options and rules.
 func Name() *rapid.Generator[string] { return rapid.StringMatching(`[a-z][a-z0-9.-]{0,20}`) }
 
+func hostName() *rapid.Generator[string] {
+	return rapid.StringMatching(`[a-z0-9库]{1,8}[_.-][a-z]_[0-9]`)
+}
+
 // trickyTexts are texts that need quotes, or that look like a part of a script.
 var trickyTexts = []string{
 	"", " ", "\"", "set x 3", " set x", "set x ", "a\nb", "a\r", "#", "via n2: get x", ":", "\\", "\"a\"",
@@ -77,6 +81,12 @@ func Setup() *rapid.Generator[scenario.Setup] {
 		}
 		if off := rapid.SliceOfNDistinct(Name(), 0, 5, rapid.ID[string]).Draw(t, "off"); len(off) > 0 {
 			s.RulesOff = off
+		}
+		if hosts := rapid.SliceOfNDistinct(hostName(), 0, 5, rapid.ID[string]).Draw(t, "hosts"); len(hosts) > 0 {
+			s.Hosts = hosts
+		}
+		if s.HasStart = rapid.Bool().Draw(t, "has start"); s.HasStart {
+			s.Starts = proptest.Near(0, scenario.Day-1).Draw(t, "starts")
 		}
 		for range rapid.IntRange(0, 3).Draw(t, "disks") {
 			if s.Disks == nil {
