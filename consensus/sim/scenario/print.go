@@ -62,7 +62,7 @@ func (s *Setup) writeLines(p *spec.Protocol, writeLine func(string), logLineFor 
 		writeLine("names " + strings.Join(s.ClientNames, " "))
 	}
 	if s.HasStart {
-		writeLine("starts " + formatTimeOfDay(s.Starts))
+		writeLine("starts " + s.FormatExact(0))
 	}
 	writeLine("seed " + strconv.FormatUint(s.Seed, 10))
 	writeLine(s.parameterLine(Latency, Reorder))

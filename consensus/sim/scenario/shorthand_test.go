@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/scenario/scenariotest"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -108,6 +109,18 @@ func TestRepetitionsKeepTheOrderOfTimeAndTheirLines(t *testing.T) {
 		}
 		if got := scenario.ActionLines(text, catalog.Known()); !slices.Equal(got, wantLines) {
 			t.Fatalf("%s\nhas the lines %v", text, got)
+		}
+	})
+}
+
+func TestEveryMomentThatIsWrittenIsRead(t *testing.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
+		setup, at := scenariotest.Setup().Draw(t, "setup"), scenariotest.Moment().Draw(t, "at")
+		for _, text := range []string{setup.FormatExact(at), setup.FormatInstant(at, 9)} {
+			text = strings.ReplaceAll(text, " ", rapid.SampledFrom([]string{" ", "\u202f"}).Draw(t, "space"))
+			if a, err := scenario.ParseAction("at "+text+" heal all", &setup); err != nil || a.At != at {
+				t.Fatalf("%q is read as %s: %v", text, a.At, err)
+			}
 		}
 	})
 }

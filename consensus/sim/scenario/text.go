@@ -318,11 +318,7 @@ func (p *parser) addAction(a Action) error {
 // advanceTime records the time of the current line. It returns an error if the line above has a later time.
 func (p *parser) advanceTime(t consensus.Time) error {
 	if t < p.lastTime {
-		above := FormatSpan(p.lastTime)
-		if timeOfDay, ok := p.script.Setup.TimeOfDay(p.lastTime); ok {
-			above = formatTimeOfDay(timeOfDay)
-		}
-		return phrase.Errorf("the line above is later, at {1}; list lines chronologically", above)
+		return phrase.Errorf("the line above is later, at {1}; list lines chronologically", p.script.Setup.FormatExact(p.lastTime))
 	}
 	p.lastTime = t
 	return nil

@@ -3,7 +3,6 @@ package scenario
 import (
 	"errors"
 	"math"
-	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -146,7 +145,7 @@ func (s *Setup) ParseMoment(text string) (consensus.Time, error) {
 
 	t := (timeOfDay - s.Starts + Day) % Day
 	if t > RunMax {
-		return 0, phrase.Errorf("{1} is not within an hour after the start, {2}", text, formatTimeOfDay(s.Starts))
+		return 0, phrase.Errorf("{1} is not within an hour after the start, {2}", text, s.FormatExact(0))
 	}
 	return t, nil
 }
@@ -167,14 +166,6 @@ func parseTimeOfDay(text string) (consensus.Duration, error) {
 		return 0, phrase.Errorf("{1} is not a time of day; write it as 14:02:00, from 00:00:00 to 23:59:59", quote(text))
 	}
 	return t, nil
-}
-
-// formatTimeOfDay is the inverse of parseTimeOfDay.
-func formatTimeOfDay(t consensus.Duration) string {
-	// A leading 1 keeps the zeros, and is then cut off.
-	twoDigits := func(n consensus.Duration) string { return strconv.Itoa(100 + int(n))[1:] }
-	seconds := consensus.FormatDecimal(int64(100*consensus.Second+t%minute), int64(consensus.Second))[1:]
-	return twoDigits(t/hour) + ":" + twoDigits(t%hour/minute) + ":" + seconds
 }
 
 func (s *Setup) checkStart() error {
