@@ -12,11 +12,11 @@ type effect struct {
 	node, peer consensus.NodeID
 	subject    int // the parameter, option or rule
 	value      [2]int64
-	groups     string // of a partition: the members of each group, and then a zero
+	text       string // of an operation or a refusal; of a partition, the members of each group and then a zero
 }
 
 // effectOf returns the effect of an event, if it can begin or end a fault.
-func effectOf(e *trace.Event) (f effect, ok bool) {
+func effectOf(e *trace.Event, text string) (f effect, ok bool) {
 	f = effect{kind: e.Kind, node: e.Node, peer: e.Peer}
 	switch e.Kind {
 	case trace.Cut, trace.Heal, trace.Pause, trace.Wake, trace.Wipe:
@@ -31,12 +31,12 @@ func effectOf(e *trace.Event) (f effect, ok bool) {
 	case trace.Byzantine:
 		f.value[0] = int64(e.Lie())
 	case trace.Operate, trace.Refused:
-		f = effect{kind: e.Kind, subject: int(e.TextID())}
+		f = effect{kind: e.Kind, text: text}
 	case trace.Partition:
 		for _, id := range e.NodeSet().Members() {
-			f.groups += string(rune(id))
+			f.text += string(rune(id))
 		}
-		f.groups += "\x00"
+		f.text += "\x00"
 	default:
 		return f, false
 	}

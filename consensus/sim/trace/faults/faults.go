@@ -41,15 +41,15 @@ type Index struct {
 }
 
 // Add takes e, which is event number i, and ignores it if it changes nothing. Of a parameter, an option or a rule,
-// matchesSetup says whether e gives it the value that it has in the run's setup.
-func (x *Index) Add(e *trace.Event, i int, matchesSetup bool) {
-	now, ok := effectOf(e)
+// matchesSetup says whether e gives it the value that it has in the run's setup. Of an operation or a refusal, text is its text.
+func (x *Index) Add(e *trace.Event, i int, matchesSetup bool, text string) {
+	now, ok := effectOf(e, text)
 	if !ok {
 		return
 	}
 	if e.Kind == trace.Partition && e.Group() > 0 { // it continues the event before it
 		if last := len(x.changes) - 1; last >= 0 && x.changes[last].kind == trace.Partition {
-			x.changes[last].groups += now.groups
+			x.changes[last].text += now.text
 		}
 		return
 	}

@@ -72,8 +72,10 @@ func (d *drawing) drawBars(y float64) {
 
 // noteKey records that a bar has been drawn with a text, which may be empty.
 func (d *drawing) noteKey(b *bar, text string) {
-	const electionWidthMin = 3 // every run has elections, and a short one is only the edge of the leader's bar
-	if b.key == "" || b.sign == isCandidate && b.right-b.left < electionWidthMin {
+	// Every run has elections. Unless something went wrong, a short one is only the edge of the leader's bar.
+	const electionWidthMin = 3
+	isEdge := b.sign == isCandidate && b.right-b.left < electionWidthMin && len(d.frame.findings) == 0
+	if b.key == "" || isEdge {
 		return
 	}
 

@@ -118,7 +118,7 @@ func (a *axes) packNotes(notes []note, isTight bool) (rowCount int) {
 		}
 
 		n.number = 0
-		if n.kind == noteCaption || isTight && width > inside || width > max(left-a.gutter, inside, a.w-right) {
+		if n.kind == noteCaption || isTight && width > inside || width > max(left-picture.RowNameX, inside, a.w-right) {
 			numberCount++
 			n.number, width = numberCount, numberWidth
 		}
@@ -131,7 +131,7 @@ func (a *axes) packNotes(notes []note, isTight bool) (rowCount int) {
 		case right+width <= a.w:
 			n.labelX = right
 		default:
-			n.labelX = left - width
+			n.labelX = max(0, left-width)
 		}
 
 		ends := &rowEnds[n.kind]

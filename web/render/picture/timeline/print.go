@@ -44,7 +44,7 @@ func headingOf(s *view.Scene) (heading []string) {
 	isExcerpt := s.RunEnd > 0 && (s.TimelineStart > 0 || s.Cursor.T < s.RunEnd && s.Cutoff == "")
 	if isExcerpt {
 		heading = append(heading, run.Lang.Get("overview.excerpt",
-			"from", run.Setup.FormatMoment(s.TimelineStart), "until", run.Setup.FormatMoment(s.Cursor.T), "end", run.Setup.FormatMoment(s.RunEnd)))
+			"from", run.Setup.FormatMoment(s.TimelineStart), "until", run.Setup.FormatMoment(s.Cursor.T), "end", scenario.FormatLength(s.RunEnd)))
 	}
 
 	noRequests, noOutage := "overview.no-requests", "overview.no-outage"

@@ -14,26 +14,26 @@ const noBreakSpace = "\u00a0"
 // A word that is longer than a line, such as an address, is broken too.
 func wrap(text string, width, fontSize float64) (lines []string) {
 	width -= 2 * picture.RowNameX
-	style := display.Style{FontSize: uint8(fontSize)}
 
-	for _, line := range display.Wrap(bindUnits(text), width, fontSize, display.Sans) {
-		line = strings.ReplaceAll(line, noBreakSpace, " ")
-		for display.TextWidth(line, fontSize, display.Sans) > width {
-			end := fittingLength(line, style, width)
-			if end == len(line) {
-				break
-			}
-			lines, line = append(lines, strings.TrimSpace(line[:end])), strings.TrimSpace(line[end:])
+	for text = strings.ToValidUTF8(bindUnits(text), "\uFFFD"); ; {
+		text = strings.TrimSpace(text)
+		line := display.Wrap(text, width, fontSize, display.Sans)[0]
+		if display.TextWidth(line, fontSize, display.Sans) > width {
+			line = line[:fittingLength(line, width, fontSize)]
 		}
-		lines = append(lines, line)
+
+		lines = append(lines, strings.ReplaceAll(line, noBreakSpace, " "))
+		if text = text[len(line):]; strings.TrimSpace(text) == "" {
+			return lines
+		}
 	}
-	return lines
 }
 
 // fittingLength returns how many bytes of a text fit in a width. The first character always does.
-func fittingLength(text string, style display.Style, width float64) int {
+func fittingLength(text string, width, fontSize float64) int {
+	style := display.Style{FontSize: uint8(fontSize)}
 	for i, c := range text {
-		if width -= style.WidestWidth(string(c)); width < 0 && i > 0 {
+		if width -= max(style.WidestWidth(string(c)), display.TextWidth(string(c), fontSize, display.Sans)); width < 0 && i > 0 {
 			return i
 		}
 	}

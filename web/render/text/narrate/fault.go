@@ -13,8 +13,10 @@ import (
 
 // AddToFaults passes event i of a run to an index of its faults.
 func AddToFaults(x *faults.Index, run *view.Run, i int) {
-	e, matchesSetup := run.Event(i), false
+	e, matchesSetup, text := run.Event(i), false, ""
 	switch e.Kind {
+	case trace.Operate, trace.Refused:
+		text = run.Text(e.TextID())
 	case trace.Parameter:
 		matchesSetup = e.Value() == run.Cluster().Parameter(new(trace.State), scenario.Parameter(e.Setting()), consensus.None, consensus.None)
 	case trace.Option:
@@ -22,7 +24,7 @@ func AddToFaults(x *faults.Index, run *view.Run, i int) {
 	case trace.Switch:
 		matchesSetup = e.IsOff() == slices.Contains(run.Setup.RulesOff, run.Rule(e.RuleNumber()).ID)
 	}
-	x.Add(e, i, matchesSetup)
+	x.Add(e, i, matchesSetup, text)
 }
 
 // FaultLabel describes a fault or a setting in a few words, without its times: "N1 ↔ N2 cut".
