@@ -26,8 +26,10 @@
 //	typing.go    line ends, spaces and slips, as all typed formats read them
 //	typo.go      suggestions for misspelled words
 //	hosts.go     the names of nodes and clients
+//	hostname.go  hosts in sentences for people
 //	shorthand.go lines with several nodes, and repetitions
-//	time.go      durations and times of day as text
+//	time.go      how durations and times of day are read
+//	timetext.go  how they are written for people
 //	value.go     shares, rates and numbers as text
 //	scanner.go   words, quoted texts, and names of nodes
 package scenario
