@@ -6,7 +6,8 @@
 //	feed.go          the lines around the cursor; refusal.go: the latest refusal
 //	announcement.go  what a screen reader says after a step
 //	violation.go     violated guarantees; trap.go: plugin crashes; incident.go: the latest thing that went wrong
-//	downtime.go      outages, and the settings that may explain them
+//	downtime.go      outages; setup.go: the settings that may explain them; fault.go: the labels of faults
+//	hosts.go         the hosts of the nodes that a finding names
 //	notice.go        the downtime that the page reports
 //	byzantine.go     lies, and whether the cluster tolerates them
 //	service.go       paused clients and the external service
