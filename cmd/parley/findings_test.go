@@ -90,9 +90,9 @@ func TestTheStoryAndTheHeadingHaveTheRightFindings(t *testing.T) {
 func TestExtendedFindingsAtRealScale(t *testing.T) {
 	tier.Extended.Require(t)
 	expectFindings(t, map[string][]string{
-		"the-controller-misses-heartbeats": {"No service for 19.1 s, from 67.0 s", "A working leader was deposed at 67.0 s"},
-		"the-sentinels-split-their-vote":   {"No write was served for 390.2 s, from 61.0 s"},
-		"the-new-primary-has-no-replica":   {"No write was served for 241.6 s, from 30.0 s"},
+		"the-controller-misses-heartbeats": {"No service for 19.1 s, from 1 min 7 s", "A working leader was deposed at 1 min 7 s"},
+		"the-sentinels-split-their-vote":   {"No write was served for 6 min 30 s, from 1 min 1 s"},
+		"the-new-primary-has-no-replica":   {"No write was served for 4 min 2 s, from 30.0 s"},
 	})
 }
 

@@ -108,7 +108,7 @@ func TestExtendedAnOutageAfterAMillionEvents(t *testing.T) {
 		"at 860s crash n1\nat 860s crash n2\nat 880s restart n1\nat 880s restart n2\n"
 	story := parley(script, "run", "-format", "story", "-").stdout
 	want := strings.TrimSuffix(outageFinding.FindString(story), ".")
-	if !strings.HasSuffix(want, "from 860.0 s") || !strings.Contains(story, "900.000 s  The run ends") {
+	if !strings.HasSuffix(want, "from 14 min 20 s") || !strings.Contains(story, "15 min 0.000 s  The run ends") {
 		t.Fatal(story)
 	}
 

@@ -31,7 +31,7 @@ func TestTheStepsUnderLoadAreTurningPoints(t *testing.T) {
 		},
 		"a vote is abandoned": {
 			sentinel + "option down-after-milliseconds 30000; latency n1 80ms; latency n2 80ms; latency n3 80ms; for 100s; at 60s crash n4",
-			[]string{` 91\.\d+ s  .* abandons? the failover of epoch 1`},
+			[]string{` 1 min 31\.\d+ s  .* abandons? the failover of epoch 1`},
 		},
 		"each kind of refusal is told once": {
 			sentinel + "nodes 5; option down-after-milliseconds 2000; option min-replicas-to-write 1; for 20s; at 5s kill n4",
@@ -75,8 +75,8 @@ func TestRepetitionsLeaveRoomForTheEndOfTheStory(t *testing.T) {
 		script += fmt.Sprintf("at %ds partition n1 | n2 | n3; at %[1]ds mark Round %d.; at %ds heal all; ", 2*i, i, 2*i+1)
 	}
 	story := storyOf(script + "at 65s crash n2")
-	story.mustMatch(t, statusOK, `partitioned.* \(30 times, until 60\.0 s\)`, `heals\. \(30 times, until 61\.0 s\)`,
-		"“Round 1.”", "“Round 30.”", `65\.000 s  N2 crashes`)
+	story.mustMatch(t, statusOK, `partitioned.* \(30 times, until 1 min\)`, `heals\. \(30 times, until 1 min 1 s\)`,
+		"“Round 1.”", "“Round 30.”", `1 min 5\.000 s  N2 crashes`)
 	if steps := strings.Count(story.stdout, " s  ") - 1; steps > summaryLinesMax {
 		t.Errorf("%d steps:\n%s", steps, story.stdout)
 	}

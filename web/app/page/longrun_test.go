@@ -76,7 +76,7 @@ func opened(t *testing.T, script string) (*pagetest.Visitor, *pagetest.Platform)
 func TestWholeRunComputesTheRestOfALongRun(t *testing.T) {
 	t.Parallel()
 	p, out := opened(t, lateOutage)
-	pagetest.Contains(t, "the notice", p.Notices(), "So far, this run is computed up to 9")
+	pagetest.Contains(t, "the notice", p.Notices(), "So far, this run is computed up to 1 min 3")
 	pagetest.Expect(t, "the end of the scrubber", p.ScriptEnd(), 120*consensus.Second)
 
 	p.Timeline.ShowWholeRun()

@@ -32,3 +32,26 @@ func TestThePageWritesMinutesAndTimesOfDay(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryWrittenTimeCanBeReadBack(t *testing.T) {
+	for at := consensus.Time(0); at <= scenario.RunMax; at = at*9/8 + 137 {
+		for _, text := range []string{scenario.FormatLength(at), FormatDuration(at)} {
+			if got, err := scenario.ParseSpan(text); err != nil || abs(int64(got-at)) >= int64(consensus.Second) {
+				t.Fatalf("the length %v is written %q, and read as %v, %v", at, text, got, err)
+			}
+		}
+
+		for _, run := range []*view.Run{{}, lateRun()} {
+			s := &run.Setup
+			for text, precision := range map[string]consensus.Duration{
+				s.FormatExact(at): 1, FormatTime(run, at): consensus.Microsecond, Clock(run, at): consensus.Millisecond,
+				s.FormatInstant(at, 3): consensus.Millisecond, s.FormatTick(at, consensus.Second): consensus.Second,
+				s.FormatMoment(at): consensus.Second, s.FormatEnd(at): consensus.Second, BriefTime(run, at): consensus.Second,
+			} {
+				if got, err := s.ParseMoment(text); err != nil || abs(int64(got-at)) >= int64(precision) {
+					t.Fatalf("the moment %v is written %q, and read as %v, %v", at, text, got, err)
+				}
+			}
+		}
+	}
+}
