@@ -261,6 +261,7 @@ func TestWhenALeaderCounts(t *testing.T) {
 		"at 300 ms cut leader <> follower1\nat 350ms heal all":                                 50,
 		"at 250ms every 100ms until 500ms heal all\nat 300ms cut leader > follower1 follower2": 50,
 		"at 300ms pause n1 70ms":                                                               70,
+		"at 200ms restart n3\nat 250ms timeout n2\nat 300ms pause leader c1 70ms":              80,
 		"at 300ms pause n2 70ms\nat 500ms pause n1 10ms":                                       80,
 		"at 300ms partition n1 | n2 n3\nat 330ms heal all":                                     30,
 		"at 300ms crash n2\nat 340ms restart n3":                                               40,
