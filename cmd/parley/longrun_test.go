@@ -79,7 +79,7 @@ func TestTheTimelineCoversTheStory(t *testing.T) {
 }
 
 func TestAnExcerptSaysThatItIsOne(t *testing.T) {
-	const want = "This picture shows the chosen time, 0.0 s to 8.0 s, of a run of 12.0 s. In this time, there was no outage"
+	const want = "This picture shows the chosen time, 0.0 s to 8.0 s, of a run of 12 s. In this time, there was no outage"
 	if got := timelineTexts(t, lateOutage, "-until", "8s"); !strings.HasPrefix(got, want) {
 		t.Errorf("%.200s", got)
 	}
