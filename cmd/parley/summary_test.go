@@ -143,3 +143,14 @@ func TestWhatIfFitsItsColumnsAndHasLinesToPaste(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoredTitleCannotReverseTheTerminalsText(t *testing.T) {
+	const link = "#1HwAAhF6x9wRyYWZ0AQFSZU181LAuiVFYmIGBCTAA09EUckUwOGk" // a script can't have its title
+
+	for _, line := range []string{"run -format story", "run -format text", "run -format json", "link"} {
+		r := parley("", append(strings.Fields(line), link)...)
+		if r.status != statusOK || strings.Contains(r.stdout, "\u202e") || !strings.Contains(r.stdout, `\u202eb`) {
+			t.Errorf("parley %s: status %d, %.200q", line, r.status, r.stdout)
+		}
+	}
+}

@@ -113,7 +113,7 @@ func isPrintableLine(s string) bool {
 
 // formatText returns a command, title or caption as it is written in a script: without quotes if possible.
 func formatText(s string) string {
-	if s == "" || s[0] == '"' || trimBlanks(s) != s || !isPrintableLine(s) {
+	if s == "" || s[0] == '"' || trimBlanks(s) != s || !isPrintableLine(s) || checkDirection(s) != nil {
 		return strconv.Quote(s)
 	}
 	return s
