@@ -3,6 +3,7 @@ package display
 import (
 	"math"
 	"strings"
+	"unicode/utf8"
 )
 
 // firstWideRune is the first of the Chinese characters, which are as wide as they are high.
@@ -106,11 +107,19 @@ func Wrap(text string, width, size float64, mono bool) (lines []string) {
 			lines = append(lines, strings.TrimSpace(text[lineStart:lastBreak]))
 			lineStart = lastBreak
 		}
-		if c == ' ' || c >= firstWideRune {
+		if c == ' ' || c >= firstWideRune && !strings.ContainsRune(openingSigns, c) && !beginsWithClosingSign(text[end:]) {
 			lastBreak = end
 		}
 	}
 	return append(lines, strings.TrimSpace(text[lineStart:]))
+}
+
+// In Chinese, no line ends with an opening sign, or begins with a closing one.
+const openingSigns, closingSigns = "（《", "，。、：；！？）》”"
+
+func beginsWithClosingSign(text string) bool {
+	first, _ := utf8.DecodeRuneInString(text)
+	return strings.ContainsRune(closingSigns, first)
 }
 
 // SplitInTwo breaks a text into two lines: after its colon or comma, or else at the space that is nearest to its middle.

@@ -86,7 +86,7 @@ func TestAnOverviewShowsWhatExplainsTheOutage(t *testing.T) {
 		outageScript: {"No write was served for", "N3 → N2 cut", "N2 → N1: Loss = 50%", "partition N1 | N2 N3", "leader, term 1", "paused", "down"},
 		load + "preset etcd\noption pre-vote off\nat 3s latency 200ms": {"“etcd defaults”, PreVote = off", "slow responses, up to"},
 		load + "nodes 3\nat 10ms timeout n1\nat 1s add n4\nat 2s operator: add-voter n4\nat 4s remove n2\nat 5s cut n1 > n3": {
-			"added", "operator: add-voter n4", "gone for good",
+			"added", "operator: Add as a voter (N4)", "gone for good",
 		},
 		load + "nodes 3\noption snapshot-every 10\nat 10ms timeout n1\nat 1s crash n3\nat 4s restart n3\nat 6s disk n3 5s": {"installs a", "behind"},
 		load + "engine kafka\nat 2s cut n2 > n3\nat 2s cut n3 > n2":                                                        {"controller", "broker", "N2 ↔ N3 cut", "out of sync"},

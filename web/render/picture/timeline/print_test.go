@@ -33,7 +33,7 @@ func TestWhatCountsAsOneFault(t *testing.T) {
 		},
 		repeated("at %ds disk n2 9ms\nat %d.5s disk n2 8ms", 1, 2, 3): {"N2: Disk write = 9 ms, 3 times", "N2: Disk write = 8 ms, 3 times"},
 		"at 10ms timeout n1\n" + repeated("at %ds operator: transfer n2\nat %d.5s operator: transfer n1", 1, 2): {
-			"operator: transfer n2, 2 times", "operator: transfer n1, 2 times",
+			"operator: Transfer leadership (N2), 2 times", "operator: Transfer leadership (N1), 2 times",
 		},
 
 		zones: nil,
@@ -114,6 +114,16 @@ func TestLanesHaveTheirHostsAndTheAxisItsClock(t *testing.T) {
 	for _, want := range []string{"N1 etcd-a1 ", "N2 = " + long, "14:00:02"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing in %s", want, got)
+		}
+	}
+}
+
+func TestNoLineBeginsWithAClosingSign(t *testing.T) {
+	for width := 100.0; width < 300; width += 5 {
+		for _, line := range wrap("节点未同步。客户端一行的橙色：某个客户端（C2），得不到响应。红色：服务中断。", width, textFontSize) {
+			if strings.TrimLeft(line, "。：，）") != line {
+				t.Fatalf("at a width of %v, a line is %q", width, line)
+			}
 		}
 	}
 }

@@ -50,7 +50,7 @@ func FaultLabel(run *view.Run, f *faults.Fault) string {
 	case e.Kind == trace.Refused:
 		return run.Lang.Get("overview.refused", "why", run.Lang.Sentence(run.Text(e.TextID())))
 	case e.Kind == trace.Operate:
-		return run.Lang.Get("overview.operation", "operation", run.Text(e.TextID()))
+		return run.Lang.Get("overview.operation", "operation", describeOperations(run, run.Text(e.TextID())))
 	}
 	return strings.TrimSuffix(Sentence(run, i), run.Lang.Get("list.stop"))
 }
