@@ -377,3 +377,15 @@ func TestGoldenPluginRun(t *testing.T) {
 			"Replace the digest only if you changed raft.wasm, fixed a bug, or raised the World's epoch.", got, want)
 	}
 }
+
+func TestAFigureTakesTimesOfDay(t *testing.T) {
+	const script = "nodes 3\nstarts 23:59:59\nfor 2s\n"
+
+	for _, view := range []string{"ring", "flow", "timeline"} {
+		got := parley("figure t=23:59:59.9 until=00:00:00.1\n"+script, "export", "-view", view, "-")
+		want := parley("figure t=900ms until=1.1s\n"+script, "export", "-view", view, "-")
+		if got.status != statusOK || got.stdout != want.stdout {
+			t.Errorf("the %s differs: status %d, %s", view, got.status, got.stderr)
+		}
+	}
+}

@@ -357,7 +357,7 @@ func checkUnchanged(ctx context.Context, rec *replay.Recording) error {
 
 // captionAt returns the author's caption at a moment, if there is one. It fails if the run does not have that moment.
 func (r *Run) captionAt(ctx context.Context, moment string) (caption string, err error) {
-	named, err := playback.ParseNamedMoment(moment, r.Script.Markers)
+	named, err := playback.ParseNamedMoment(moment, &r.Script.Setup, r.Script.Markers)
 	if err != nil {
 		return "", err
 	}

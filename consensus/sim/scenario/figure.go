@@ -60,7 +60,7 @@ func lookChoices(attribute string) []string {
 // Of a moment or a language, it checks only the length and the characters.
 func CheckLook(attribute, value string) error {
 	const wordBytesMax, viewBytesMax = 32, 64
-	const wordLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-µ"
+	const wordLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.:-µ"
 	isUnknownView := func(part string) bool { return !slices.Contains(Views, part) && !IsStage(part) }
 
 	switch choices := lookChoices(attribute); {

@@ -161,7 +161,7 @@ func (r *Run) previewEnd(ctx context.Context, script *scenario.Script, until str
 	if until == "" {
 		return cmp.Or(script.Duration, scenario.RunMax), nil
 	}
-	moment, err := playback.ParseNamedMoment(until, script.Markers)
+	moment, err := playback.ParseNamedMoment(until, &script.Setup, script.Markers)
 	if err != nil {
 		return 0, &OptionsError{err}
 	}

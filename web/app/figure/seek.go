@@ -113,7 +113,7 @@ func (f *Figure) parseMoment(text string) *playback.NamedMoment {
 	if text == "" {
 		return nil
 	}
-	moment, err := playback.ParseNamedMoment(text, f.player.Markers)
+	moment, err := playback.ParseNamedMoment(text, &f.player.Sides[0].Run.Setup, f.player.Markers)
 	if err != nil {
 		f.player.Fail(texts.Error(err))
 		return nil

@@ -44,11 +44,12 @@ func figureEnd(origin *share.Origin) (end consensus.Time) {
 		return 0
 	}
 
-	scenario.Edit(origin.Address, func(s *scenario.Script) { end = s.Duration })
-	if until, err := scenario.ParseSpan(scenario.FigureParameter(origin.Look, "until")); err == nil {
+	var setup scenario.Setup
+	scenario.Edit(origin.Address, func(s *scenario.Script) { end, setup = s.Duration, s.Setup })
+	if until, err := setup.ParseMoment(scenario.FigureParameter(origin.Look, "until")); err == nil {
 		return max(end, until)
 	}
-	if from, err := scenario.ParseSpan(scenario.FigureParameter(origin.Look, "t")); err == nil && from >= end {
+	if from, err := setup.ParseMoment(scenario.FigureParameter(origin.Look, "t")); err == nil && from >= end {
 		return from + consensus.Second
 	}
 	return end

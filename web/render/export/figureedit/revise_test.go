@@ -114,7 +114,7 @@ func TestLinksStayWithTheirCaptions(t *testing.T) {
 
 	d.HandleCommand("add", "5000000")
 	for _, link := range links {
-		moment, err := playback.ParseNamedMoment(link[1], d.captions)
+		moment, err := playback.ParseNamedMoment(link[1], &d.run.Setup, d.captions)
 		if got := playback.CaptionAt(texts.Page(), d.captions, playback.Cursor(d.run, moment).T); err != nil || got != link[2] {
 			t.Errorf("%s leads to %q, %v", link[0], got, err)
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
@@ -15,6 +16,7 @@ import (
 // NamedMoment is a moment of a run, as links and articles name it:
 //
 //	1.84s   after everything that happens at that time
+//	14:16   the same with a time of day, if the setup has a start
 //	e40     after event 40 of the trace, numbered as the command "parley run" prints them
 //	m2      marker 2 of the recording, counted from 1
 type NamedMoment struct {
@@ -22,8 +24,8 @@ type NamedMoment struct {
 	Event int // -1: use T
 }
 
-// ParseNamedMoment parses a named moment, given the recording's markers. Errors are suitable for display.
-func ParseNamedMoment(text string, markers []scenario.Marker) (NamedMoment, error) {
+// ParseNamedMoment parses a named moment, given the recording's setup and markers. Errors are suitable for display.
+func ParseNamedMoment(text string, setup *scenario.Setup, markers []scenario.Marker) (NamedMoment, error) {
 	if len(text) > 1 && (text[0] == 'e' || text[0] == 'm') {
 		const bits = 31 // the number fits an int on every platform
 		if n, err := strconv.ParseUint(text[1:], 10, bits); err == nil {
@@ -38,8 +40,10 @@ func ParseNamedMoment(text string, markers []scenario.Marker) (NamedMoment, erro
 			return NamedMoment{T: markers[n-1].At, Event: -1}, nil
 		}
 	}
-	t, err := scenario.ParseSpan(text)
+	t, err := setup.ParseMoment(text)
 	switch {
+	case err != nil && strings.Contains(text, ":"):
+		return NamedMoment{}, err
 	case err != nil || t < 0:
 		return NamedMoment{}, errors.New("a moment is written as 1.84s, e40 (an event) or m2 (a marker)")
 	case t > scenario.RunMax:

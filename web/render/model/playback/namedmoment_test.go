@@ -25,7 +25,7 @@ func TestNamedMoments(t *testing.T) {
 		"m2":    s.CursorAt(300 * ms),
 		"2s":    s.CursorAt(2000 * ms),
 	} {
-		p, err := playback.ParseNamedMoment(text, markers)
+		p, err := playback.ParseNamedMoment(text, &s.Setup, markers)
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 			continue
@@ -37,19 +37,20 @@ func TestNamedMoments(t *testing.T) {
 			t.Errorf("%s was seen: %t", text, seen)
 		}
 	}
-	if p, _ := playback.ParseNamedMoment("e1000000", nil); playback.Includes(s, p, 400*ms) || playback.Cursor(s, p) != r.End() {
+	if p, _ := playback.ParseNamedMoment("e1000000", &s.Setup, nil); playback.Includes(s, p, 400*ms) || playback.Cursor(s, p) != r.End() {
 		t.Error("an event that has not happened is a moment beyond the end")
 	}
 	for text, says := range map[string]string{
 		"": "a moment is written as", "e": "a moment is written as", "e-1": "a moment is written as", "e99999999999": "a moment is written as",
 		"m0": "markers m1 to m2, not m0", "m3": "markers m1 to m2", "mx": "a moment is written as", "-1s": "a moment is written as",
 		"1": "a moment is written as", "7200s": "a run can last at most", "<b>": "a moment is written as",
+		"14:16": "starts 14:02:00",
 	} {
-		if p, err := playback.ParseNamedMoment(text, markers); err == nil || !strings.Contains(err.Error(), says) {
+		if p, err := playback.ParseNamedMoment(text, &s.Setup, markers); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%q: %+v, %v; want %q", text, p, err, says)
 		}
 	}
-	if _, err := playback.ParseNamedMoment("m1", nil); err == nil || !strings.Contains(err.Error(), "no markers") {
+	if _, err := playback.ParseNamedMoment("m1", &s.Setup, nil); err == nil || !strings.Contains(err.Error(), "no markers") {
 		t.Errorf("m1 without markers: %v", err)
 	}
 }
@@ -83,7 +84,7 @@ func FuzzParseNamedMoment(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		p, err := playback.ParseNamedMoment(text, []scenario.Marker{{At: 5}, {At: 7}})
+		p, err := playback.ParseNamedMoment(text, new(scenario.Setup), []scenario.Marker{{At: 5}, {At: 7}})
 		if err == nil && p.Event < 0 && (p.T < 0 || p.T > scenario.RunMax) || p.Event < -1 {
 			t.Errorf("%q is %+v", text, p)
 		}

@@ -30,7 +30,7 @@ func (e Excerpt) LastMoment() string { return cmp.Or(e.Until, e.T, scenario.Form
 
 // Still returns the scene of the excerpt. The run must have reached LastMoment. The error is a sentence without a full stop.
 func (e Excerpt) Still(run *view.Run, markers []scenario.Marker) (view.Scene, error) {
-	last, err := playback.ParseNamedMoment(e.LastMoment(), markers)
+	last, err := playback.ParseNamedMoment(e.LastMoment(), &run.Setup, markers)
 	if err != nil {
 		return view.Scene{}, err
 	}
@@ -39,7 +39,7 @@ func (e Excerpt) Still(run *view.Run, markers []scenario.Marker) (view.Scene, er
 	if e.T == "" || e.Until == "" {
 		return s, nil
 	}
-	first, err := playback.ParseNamedMoment(e.T, markers)
+	first, err := playback.ParseNamedMoment(e.T, &run.Setup, markers)
 	if err != nil {
 		return view.Scene{}, err
 	}
