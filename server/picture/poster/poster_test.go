@@ -104,7 +104,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"nodes 3", Options{Moment: "m1"}, "the run has no markers", true},
 		{"nodes 3", Options{Moment: "yesterday"}, "a moment is written as", true},
-		{"nodes 3", Options{Moment: "2h"}, "a moment is written as", true},
+		{"nodes 3", Options{Moment: "2h"}, "a run can last at most", true},
 		{"nodes 3\nfor 1s", Options{Moment: "e90000000"}, "more than 100000 events", false},
 		{"nodes 17", Options{}, "it has 17 nodes, and pictures have room for 16", false},
 		{"engine telepathy", Options{}, "telepathy", false},
