@@ -28,8 +28,13 @@ func TestOptionLinesOverrideAPreset(t *testing.T) {
 
 func TestScriptsAreRefusedWithTheReason(t *testing.T) {
 	for script, want := range map[string]string{
-		"preset zookeeper":                               "it has paper, etcd, hashicorp",
-		"engine synod\npreset etcd":                      "has no preset",
+		"preset kafka":                                   "write engine kafka",
+		"option tickTime 2000":                           "with engine zab, that setting has another name",
+		"engine zab\nat 1s option tickTime 2000":         "for tickTime=2000, write option heartbeat 1s",
+		"engine tendermint\noption timeout_propose 3s":   "write option timeout-propose 3s",
+		"option heartbeat-interval 100":                  "write option heartbeat 100ms",
+		"preset consul":                                  "it has paper, etcd, hashicorp",
+		"engine synod\npreset consul":                    "has no preset",
 		"at 1s operator: add-judge n2":                   "add-voter, promote",
 		"engine multipaxos\noption lease-reads on":       "the option lease-reads works only while leader-lease is on",
 		"engine multipaxos\nat 1s option lease-reads on": "works only while leader-lease is on",

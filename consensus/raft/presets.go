@@ -12,11 +12,11 @@ const ms = int64(consensus.Millisecond)
 var presets = []spec.Preset{
 	{Name: "paper", Title: "Paper", Description: "Raft as described in the paper, with election timeouts of 150 to 300 ms."},
 	{
-		Name: "etcd", Title: "etcd defaults", Description: "The defaults of etcd 3.6, capped at Parley's limits.",
+		Name: "etcd", Title: "etcd defaults", IsReal: true, Description: "The defaults of etcd 3.6, capped at Parley's limits.",
 		Values: []spec.PresetValue{
-			{Option: "election-timeout-min", Value: 1000 * ms, Source: "--election-timeout=1000"},
+			{Option: "election-timeout-min", Value: 1000 * ms, Source: "--election-timeout=1000", Setting: "election-timeout"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × --election-timeout"},
-			{Option: "heartbeat", Value: 100 * ms, Source: "--heartbeat-interval=100"},
+			{Option: "heartbeat", Value: 100 * ms, Source: "--heartbeat-interval=100", Setting: "heartbeat-interval"},
 			{Option: "pre-vote", Value: 1, Source: "--pre-vote=true"},
 			{Option: "check-quorum", Value: 1, Source: "raft.Config.CheckQuorum: true"},
 			{Option: "leader-stickiness", Value: 1, Source: "raft.Config.CheckQuorum: true"},
@@ -31,10 +31,10 @@ var presets = []spec.Preset{
 		},
 	},
 	{
-		Name: "hashicorp", Title: "hashicorp/raft defaults",
+		Name: "hashicorp", Title: "hashicorp/raft defaults", IsReal: true,
 		Description: "The defaults of hashicorp/raft 1.7. Its leaders check their quorum twice as often, and the application chooses how to read.",
 		Values: []spec.PresetValue{
-			{Option: "election-timeout-min", Value: 1000 * ms, Source: "Config.HeartbeatTimeout: 1 s"},
+			{Option: "election-timeout-min", Value: 1000 * ms, Source: "Config.HeartbeatTimeout: 1 s", Setting: "HeartbeatTimeout"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × Config.HeartbeatTimeout"},
 			{Option: "heartbeat", Value: 100 * ms, Source: "Config.HeartbeatTimeout / 10"},
 			{Option: "pre-vote", Value: 1, Source: "Config.PreVoteDisabled: false"},

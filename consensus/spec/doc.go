@@ -7,6 +7,7 @@
 // The files:
 //
 //	protocol.go    the description of an algorithm
+//	preset.go      sets of values for the options, and the real settings behind them
 //	properties.go  how algorithms differ: store, leadership, term format and fault model
 //	invariant.go   safety properties and their kinds
 //	guarantee.go   the kinds of anomalies, and which of them an algorithm permits

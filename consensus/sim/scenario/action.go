@@ -262,7 +262,7 @@ func (a *Action) parseField(field Field, s *scanner) (err error) {
 		a.Text = s.next()
 	case FieldOption:
 		a.Text = s.next()
-		return checkName(a.Text, "option")
+		return cmp.Or(realSettingError(s.protocol, a.Text), checkName(a.Text, "option"))
 	case FieldOptionValue:
 		a.Value, a.Verbatim, err = s.nextOptionValue(a.Text)
 	case FieldParameterValue:

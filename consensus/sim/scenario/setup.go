@@ -80,7 +80,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		setup.Options = append(setup.Options, o)
 
 		// Options and rules are recorded by name, because a script may have one such line for each of them.
-		return cmp.Or(checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
+		return cmp.Or(p.explainRealSetting(o.Name), checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
 	case "off":
 		rule := s.next()
 		setup.RulesOff = append(setup.RulesOff, rule)
@@ -292,6 +292,9 @@ func (p *parser) expandPreset() error {
 	}
 	i := slices.Index(names, p.preset)
 	if i < 0 {
+		if engine := p.catalog.engineWithPreset(p.preset); engine != "" {
+			return phrase.Errorf("the preset {1} belongs to another engine; write engine {2}", p.preset, engine)
+		}
 		return phrase.Errorf("{1} has no preset {2}; it has {3}", p.protocol.Title, quote(p.preset), cmp.Or(strings.Join(names, ", "), "none"))
 	}
 	for _, v := range p.protocol.Presets[i].Values {

@@ -32,4 +32,5 @@
 //	message.go    the wire format and the errors
 //	inspect.go    what the page shows
 //	protocol.go   options, messages, roles and invariants; rules.go and words.go have the other tables
+//	presets.go    the real system's defaults
 package hdfs

@@ -35,4 +35,5 @@
 //	message.go     the wire format
 //	inspect.go     what the page and the trace show
 //	protocol.go    options, messages and roles; invariants.go, rules.go and words.go have the other tables
+//	presets.go     the real system's defaults
 package kafka

@@ -108,7 +108,7 @@ var optionTable = [...]spec.OptionInfo{
 		Description: "A coordinator resends its request at this interval to the replicas that have not replied.",
 	},
 	optRequestTimeout: {
-		Name: "request-timeout", Label: "Request timeout", Unit: "ms", Default: 300 * ms, Min: ms, Max: 60_000 * ms,
+		Name: "request-timeout", Label: "Request timeout", Unit: "ms", Default: 300 * ms, Min: ms, Max: 3_600_000 * ms,
 		Description: "A coordinator stops resending after this long. Replicas that have stored a write keep it.",
 	},
 	optTombstones: {
@@ -143,6 +143,19 @@ var presets = []spec.Preset{
 			{Option: "tombstones", Value: 1, Source: tombstoneDocs},
 			{Option: "failure-detector", Value: 1, Source: "phi_convict_threshold: 8"},
 			{Option: "hinted-handoff", Value: 1, Source: "hinted_handoff_enabled: true"},
+		},
+	},
+	{
+		Name: "cassandra-defaults", Title: "Cassandra with real times", IsReal: true,
+		Description: "Cassandra at QUORUM, with its real times. Its write timeout applies to reads too.",
+		Values: []spec.PresetValue{
+			{Option: "read-repair", Value: 1, Source: "read_repair = 'BLOCKING'", Setting: "read_repair"},
+			{Option: "request-timeout", Value: 2000 * ms, Source: "write_request_timeout: 2000ms", Setting: "write_request_timeout", IsShortened: true},
+			{Option: "tombstones", Value: 1, Source: tombstoneDocs},
+			{Option: "failure-detector", Value: 1, Source: "phi_convict_threshold: 8"},
+			{Option: "gossip-interval", Value: 1000 * ms, Source: "Gossiper.intervalInMillis = 1000"},
+			{Option: "hinted-handoff", Value: 1, Source: "hinted_handoff_enabled: true", Setting: "hinted_handoff_enabled"},
+			{Option: "hint-interval", Value: 10_000 * ms, Source: "HintsService.startDispatch: 10 s"},
 		},
 	},
 	{

@@ -27,7 +27,7 @@ func (s *server) handleRequest(r consensus.Request, out *consensus.Effects) {
 	case s.role != Primary:
 		s.fire(out, ruleReadOnly, readOnlyReplica, r.Client, uint32(s.primary))
 		s.refuse(r, consensus.StatusNotLeader, out)
-	case good < uint32(s.options[optMinReplicas]):
+	case good < uint32(s.options[optMinReplicas]) && s.duration(optMaxLag) > 0: // As in Redis, a lag of 0 turns the check off.
 		s.fire(out, ruleMinReplicas, onlyOutcome, r.Client, good, uint32(s.options[optMinReplicas]))
 		s.refuse(r, consensus.StatusTooFewReplicas, out)
 	case s.isStopping(): // The client is blocked until its connection closes.

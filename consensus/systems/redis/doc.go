@@ -15,6 +15,7 @@
 //	failover.go     ODOWN, the vote, and the promotion
 //	message.go      the messages; inspect.go: how they and the nodes are shown
 //	protocol.go     options, roles and guarantees; rules.go and words.go: the other tables
+//	presets.go      the real system's defaults
 //
 // # Differences from Redis
 //

@@ -22,6 +22,7 @@
 //	options.go     the options that users can set
 //	rules.go       the table of rules
 //	protocol.go    the rest of the Protocol
+//	presets.go     the real system's defaults
 //	pseudocode.go  the pseudocode
 //	words.go       Tendermint's names for concepts that other algorithms have too
 //	inspect.go     the state that the page and the tests see

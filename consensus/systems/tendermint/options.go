@@ -20,19 +20,19 @@ const ms = int64(consensus.Millisecond)
 
 var optionTable = [optCount]spec.OptionInfo{
 	optProposeTimeout: {
-		Name: "timeout-propose", Label: "Propose timeout", Unit: "ms", Default: 150 * ms, Min: ms, Max: 60_000 * ms,
+		Name: "timeout-propose", Label: "Propose timeout", Unit: "ms", Default: 150 * ms, Min: ms, Max: 3_600_000 * ms,
 		Description: "In round 0, a node waits this long for the proposal. Then it prevotes for nil.",
 	},
 	optVoteTimeout: {
-		Name: "timeout-vote", Label: "Vote timeout", Unit: "ms", Default: 50 * ms, Min: ms, Max: 60_000 * ms,
+		Name: "timeout-vote", Label: "Vote timeout", Unit: "ms", Default: 50 * ms, Min: ms, Max: 3_600_000 * ms,
 		Description: "In round 0, a node waits this long for more votes when a quorum has voted, but not for the same block.",
 	},
 	optTimeoutDelta: {
-		Name: "round-delta", Label: "Timeout increase per round", Unit: "ms", Default: 50 * ms, Min: ms, Max: 60_000 * ms,
+		Name: "round-delta", Label: "Timeout increase per round", Unit: "ms", Default: 50 * ms, Min: ms, Max: 3_600_000 * ms,
 		Description: "Each additional round of a height adds this much to the timeouts.",
 	},
 	optGossipInterval: {
-		Name: "gossip-interval", Label: "Gossip interval", Unit: "ms", Default: 50 * ms, Min: ms, Max: 60_000 * ms,
+		Name: "gossip-interval", Label: "Gossip interval", Unit: "ms", Default: 50 * ms, Min: ms, Max: 3_600_000 * ms,
 		Description: "At this interval, a node asks the next peer in turn for the proposals and votes that it is missing.",
 	},
 	optCommandsPerBlock: {

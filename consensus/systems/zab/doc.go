@@ -35,4 +35,5 @@
 //	message.go     the wire format
 //	inspect.go     the fields that the page shows
 //	protocol.go    options, invariants, messages and roles; rules.go and words.go have the other tables
+//	presets.go     the real system's defaults
 package zab

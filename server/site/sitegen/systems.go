@@ -123,13 +123,16 @@ func (b *builder) linkPlayground(s *system) error {
 
 	title := b.lang.Get("algorithm." + s.Algorithm)
 	address := openingAddress(s.Algorithm)
-	if algorithm.Protocol.Presets != nil {
-		title = b.lang.Get("site.systems.plain", "algorithm", title)
-	}
+	plainTitle := b.lang.Get("site.systems.plain", "algorithm", title)
 	for _, p := range algorithm.Protocol.Presets {
+		if p.RestoresTimes() { // A visitor would wait up to half a minute for a failover.
+			continue
+		}
 		if p.Name == s.ID {
 			title, address = b.lang.Say(p.Title), address+"/"+p.Name
+			break
 		}
+		title = plainTitle
 	}
 
 	s.Playground, s.PlaygroundTitle = address, title

@@ -154,6 +154,15 @@ func presetButtons(w *workspace.Workspace) (buttons []widget.Button, active *spe
 			Pressed: isActive, Do: func() { w.Actions.SetOptions(values) },
 		})
 	}
+
+	// A preset with real times slows the run down, so there has to be a way back.
+	if slices.ContainsFunc(s.Run.Protocol.Presets, func(p spec.Preset) bool { return p.RestoresTimes() }) {
+		defaults := s.Run.Protocol.Defaults()
+		buttons = append(buttons, widget.Button{
+			Name: "defaults", Label: texts.Get("dials.defaults"), Description: texts.Get("dials.defaults.says"),
+			Pressed: slices.Equal(defaults, forms.Options(&s.Run, s.State())), Do: func() { w.Actions.SetOptions(defaults) },
+		})
+	}
 	return buttons, active
 }
 

@@ -62,7 +62,12 @@ func headingOf(s *view.Scene) (heading []string) {
 	default:
 		sentences = []string{run.Lang.Get(noOutage)}
 	}
-	return append(append(heading, sentences...), narrate.DescribeSetup(run))
+
+	heading = append(append(heading, sentences...), narrate.DescribeSetup(run))
+	if note := narrate.DescribeShortenedTimes(run); note != "" {
+		heading = append(heading, note)
+	}
+	return heading
 }
 
 // outageList names the longest outages in the order of time, if the headline has only summed them up.

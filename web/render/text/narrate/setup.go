@@ -56,6 +56,21 @@ func DescribeSetup(run *view.Run) string {
 	return run.Lang.Get("overview.setup", "algorithm", title, "settings", run.Lang.Clauses(settings[0], settings[1:]...))
 }
 
+// DescribeShortenedTimes returns a sentence that names the preset with the real times, or "" if the run begins with none of
+// Parley's shortened timeouts.
+func DescribeShortenedTimes(run *view.Run) string {
+	start := run.State(run.CountEventsUntil(0))
+	values := run.Protocol.Defaults()
+	for i := range values {
+		values[i] = run.Cluster().Option(start, i)
+	}
+
+	if name := run.Protocol.UnscaledPreset(values); name != "" {
+		return run.Lang.Get("overview.shortened", "name", name)
+	}
+	return ""
+}
+
 // changedOptions describes the options at the start that differ from those of a preset, or else from their defaults.
 func changedOptions(run *view.Run, start *trace.State, preset []spec.PresetValue) (settings []string) {
 	usual := run.Protocol.Defaults()

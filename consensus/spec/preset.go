@@ -1,0 +1,52 @@
+package spec
+
+import "slices"
+
+// Preset is a set of values for the options. Unlisted options keep their defaults.
+type Preset struct {
+	Name, Title, Description string // "etcd", its title, and where its values come from
+	Values                   []PresetValue
+	IsReal                   bool // it has a real system's defaults, with that system's own times
+}
+
+// PresetValue is the value of one option, and where it comes from.
+type PresetValue struct {
+	Option string
+	Value  int64
+	Source string
+
+	// Setting is the real setting that the option stands for, or "". Its unit can differ; Source has its real value.
+	Setting string
+	// IsShortened marks a timeout that decides when an outage begins or ends, and whose default in Parley is shorter.
+	IsShortened bool
+}
+
+// RestoresTimes reports whether the preset has the real values of timeouts that Parley shortens.
+func (p *Preset) RestoresTimes() bool {
+	return slices.ContainsFunc(p.Values, func(v PresetValue) bool { return v.IsShortened })
+}
+
+// UnscaledPreset returns the name of the preset with the real times, if one of its IsShortened timeouts has a value that
+// Parley chose. Otherwise it returns "". values is indexed like Options.
+func (p *Protocol) UnscaledPreset(values []int64) string {
+	for _, preset := range p.Presets {
+		for _, v := range preset.Values {
+			if i := p.OptionIndex(v.Option); v.IsShortened && p.isOwnValue(i, values[i]) {
+				return preset.Name
+			}
+		}
+	}
+	return ""
+}
+
+// isOwnValue reports whether a value of option i is its default, or comes from a preset that is not a real system's.
+func (p *Protocol) isOwnValue(i int, value int64) bool {
+	for _, preset := range p.Presets {
+		for _, v := range preset.Values {
+			if !preset.IsReal && v.Option == p.Options[i].Name && v.Value == value {
+				return true
+			}
+		}
+	}
+	return value == p.Options[i].Default
+}
