@@ -261,7 +261,7 @@ func lossyRun(t *testing.T, p *spec.Protocol, seed uint64, isHarsh bool) scenari
 	}
 	for _, o := range p.Options {
 		isDefining := slices.ContainsFunc(p.DefiningOptions, func(d spec.DefiningOption) bool { return d.Option == o.Name })
-		if (isHarsh && isDefining || slices.Contains([]string{"snapshot-every", "appendonly", "parallel-write"}, o.Name)) && r.Below(2) == 0 {
+		if (isHarsh && isDefining || slices.Contains([]string{"snapshot-every", "appendonly", "parallel-write", "heartbeats-wait", "heartbeat-thread"}, o.Name)) && r.Below(2) == 0 {
 			value := min(o.Min+r.Below(3), o.Max)
 			if len(o.Choices) > 0 {
 				value = o.Choices[r.Below(int64(len(o.Choices)))].Value

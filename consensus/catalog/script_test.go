@@ -13,7 +13,7 @@ import (
 
 func TestOptionLinesOverrideAPreset(t *testing.T) {
 	s, err := scenario.ParseFor("option heartbeat 7ms\npreset etcd\noption pre-vote off", catalog.Known())
-	if err != nil || s.Validate() != nil || len(s.Setup.Options) != 14 {
+	if err != nil || s.Validate() != nil || len(s.Setup.Options) != 15 {
 		t.Fatalf("%v, %v", s.Setup.Options, err)
 	}
 	for _, want := range []scenario.Option{{Name: "heartbeat", Value: 7e6}, {Name: "pre-vote"}, {Name: "check-quorum", Value: 1}} {

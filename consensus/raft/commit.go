@@ -17,6 +17,9 @@ func (r *Raft) advanceCommit(out *consensus.Effects) {
 	if !r.rulesOff.Has(ruleCommitMajority) {
 		newCommit = consensus.Index(r.reachedByQuorum(func(p *progress) uint32 { return uint32(p.match) }))
 	}
+	if r.opt.heartbeatsWait { // the loop that would apply the entries is still writing them
+		newCommit = min(newCommit, r.progress[r.id].match)
+	}
 	if newCommit <= r.commit || !r.mayCountCopies(newCommit, out) {
 		return
 	}

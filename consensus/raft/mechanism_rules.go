@@ -30,6 +30,8 @@ const (
 	ruleLocalRead
 	ruleParallelWrite
 	ruleRetain
+	ruleHeartbeatsWait
+	ruleHeartbeatThread
 	ruleEnd
 )
 
@@ -115,6 +117,10 @@ const ( // of ruleParallelWrite
 const ( // of ruleRetain
 	retainKept uint8 = iota
 	retainOff
+)
+const ( // of ruleHeartbeatThread
+	threadWrites uint8 = iota
+	threadDurable
 )
 
 var mechanismRules = [ruleEnd - basicRulesEnd]spec.Rule{
@@ -373,5 +379,19 @@ var mechanismRules = [ruleEnd - basicRulesEnd]spec.Rule{
 			retainOff:  "{node} discards entries {range}, which {peer} needs after its snapshot: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << retainOff,
+	},
+	ruleHeartbeatsWait - basicRulesEnd: {
+		ID: "raft.heartbeats-wait", Title: "Fall silent while the disk stalls", Source: "etcd, etcdserver/raft.go", Option: "heartbeats-wait",
+		Description: "One loop sends the leader's messages and writes its log. If a write outlasts the election timeout, the followers elect another leader.",
+		Sentences:   []string{"{node} sends no heartbeat: it has been waiting for its disk for {a} ms."},
+		Labels:      []string{"disk stalls: no heartbeat"},
+	},
+	ruleHeartbeatThread - basicRulesEnd: {
+		ID: "raft.heartbeat-thread", Title: "Send heartbeats while writing", Source: "hashicorp/raft, replication.go", Option: "heartbeat-thread",
+		Description: "A leader sends entries only once they are on its own disk, but its heartbeats do not wait. If its disk stalls, nobody replaces it.",
+		Sentences: []string{
+			threadWrites:  "{node} writes its state up to index {a} to disk. New entries wait for that write, but heartbeats go on.",
+			threadDurable: "{node} now has its log on disk up to index {a}, and may send those entries.",
+		},
 	},
 }

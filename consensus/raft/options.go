@@ -30,6 +30,8 @@ const (
 	optFollowerReads
 	optLocalReads
 	optParallelWrite
+	optHeartbeatsWait
+	optHeartbeatThread
 	optCount
 )
 
@@ -192,6 +194,19 @@ var optionTable = [optCount]spec.OptionInfo{
 		Tradeoff:    "Stops a slow disk on the leader from holding up the cluster, but a leader with a dead disk stays the leader.",
 		Purpose:     spec.PurposeTolerateSlowDisk,
 	},
+	optHeartbeatsWait: {
+		Name: "heartbeats-wait", Label: "Heartbeats wait for the disk", Unit: "on", Max: 1, Group: groupReplication, Source: "etcd, etcdserver/raft.go",
+		ReadsClock:  true,
+		Description: "A leader that writes in parallel commits only what is on its own disk, and falls silent while a write takes longer than a heartbeat interval.",
+		Tradeoff:    "Replaces a leader whose disk has stalled, but one slow write can cause an election.",
+		Purpose:     spec.PurposeStallWithDisk,
+	},
+	optHeartbeatThread: {
+		Name: "heartbeat-thread", Label: "Heartbeats have their own thread", Unit: "on", Max: 1, Group: groupReplication, Source: "hashicorp/raft, replication.go",
+		Description: "The leader keeps sending heartbeats while it waits for its disk. Entries leave only once they are durable. Has no effect if the leader writes in parallel.",
+		Tradeoff:    "A slow write causes no election, but a leader whose disk has stalled stays the leader and commits nothing.",
+		Purpose:     spec.PurposeHeartbeatThread,
+	},
 }
 
 // options holds the current value of each option; see optionTable.
@@ -206,7 +221,8 @@ type options struct {
 
 	readIndex, leaseReads, followerReads, localReads bool
 	leaseDriftPercent                                int
-	parallelWrite                                    bool
+
+	parallelWrite, heartbeatsWait, heartbeatThread bool
 }
 
 // readOptions returns the options with the given values. It also turns on implied options, such as ReadIndex for leases.
@@ -236,6 +252,8 @@ func readOptions(given []int64) options {
 		followerReads:     on(optFollowerReads),
 		localReads:        on(optLocalReads),
 		parallelWrite:     on(optParallelWrite),
+		heartbeatsWait:    on(optHeartbeatsWait) && on(optParallelWrite),
+		heartbeatThread:   on(optHeartbeatThread) && !on(optParallelWrite),
 	}
 	o.electionMax = max(o.electionMax, o.electionMin)
 	return o

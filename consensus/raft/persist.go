@@ -200,7 +200,7 @@ func (r *Raft) persistBeforeReply(termChanged bool, out *consensus.Effects) {
 		r.fire(out, rulePersist, persistOff, consensus.None, uint32(len(out.Write)))
 		return
 	}
-	if r.writesInParallel() && r.startParallelWrite(termChanged, out) {
+	if r.writesInBackground() && r.startBackgroundWrite(termChanged, out) {
 		return
 	}
 	r.fire(out, rulePersist, persistDone, consensus.None, uint32(len(out.Write)))

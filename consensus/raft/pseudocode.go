@@ -74,4 +74,6 @@ var pseudocode = []spec.CodeLine{
 	{Block: "Reads and writes", Text: "follower, read: get readIndex from the leader, apply that far, respond", Rules: []string{"raft.follower-read"}},
 	{Block: "Reads and writes", Text: "local read: respond immediately (unsafe)", Rules: []string{"raft.local-read"}},
 	{Block: "Reads and writes", Text: "leader: send entries immediately, count myself once they are on my disk", Rules: []string{"raft.parallel-write"}},
+	{Block: "Reads and writes", Text: "my disk stalls: send no heartbeats or entries", Indent: 1, Rules: []string{"raft.heartbeats-wait"}},
+	{Block: "Reads and writes", Text: "leader with a heartbeat thread: only entries wait for my disk", Rules: []string{"raft.heartbeat-thread"}},
 }

@@ -54,8 +54,9 @@ type Raft struct {
 	round           uint32           // the number of the last round of heartbeats that confirms the leadership
 	lease           lease
 
-	pendingReads   []pendingRead // reads that wait at a leader or a follower
-	unsyncedWrites []position    // the end of the log at each write that is not durable yet, oldest first
+	pendingReads   []pendingRead  // reads that wait at a leader or a follower
+	unsyncedWrites []position     // the end of the log at each write that is not durable yet, oldest first
+	diskBusySince  consensus.Time // when the disk began or last finished one of those writes; only with heartbeatsWait
 }
 
 // The roles, as positions in Protocol.Roles.
@@ -104,7 +105,7 @@ func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputConfigure:
 		r.configure(&in.Settings, out)
 	case consensus.InputDurable:
-		r.countOwnCopy(out)
+		r.finishWrite(out)
 	case consensus.InputOperations:
 		r.handleOperations(in.Operations, out)
 	}

@@ -92,6 +92,9 @@ func (s *faultyRun) addFaults(changesOptions bool) {
 			if o, ok := s.drawOption(&p.Options[s.rand.Below(int64(len(p.Options)))]); ok && changesOptions {
 				add(scenario.Action{Kind: scenario.SetOption, Text: o.Name, Value: o.Value})
 			}
+		case 7:
+			add(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.DiskTime, Node: id, Value: int64(end - at)})
+			undo(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.DiskTime, Node: id})
 		default:
 			add(s.drawOperations(p))
 		}

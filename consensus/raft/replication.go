@@ -6,7 +6,7 @@ import "parley/consensus"
 // durable before any message leaves the server. For the exception, see parallel.go.
 func (r *Raft) appendAsLeader(out *consensus.Effects, e *consensus.Entry) {
 	r.addEntry(out, e)
-	if !r.writesInParallel() {
+	if !r.writesInBackground() {
 		r.progress[r.id].match = r.log.lastIndex()
 	}
 }
@@ -34,7 +34,7 @@ func (r *Raft) replicate(peer consensus.NodeID, lastEncoded *batch, out *consens
 	}
 	p.snapshot = nil // a late reply can show that the follower needs no snapshot
 	// One step may send only a limited number of bytes. The remaining entries are sent after the follower's next reply.
-	for p.next <= r.log.lastIndex() && p.maySend(r.opt.inflightLimit) && !out.OverBudget() {
+	for p.next <= r.lastSendable() && p.maySend(r.opt.inflightLimit) && !out.OverBudget() {
 		entryCount := r.batchSize(p.next)
 		r.sendAppend(peer, batch{firstIndex: p.next, entryCount: entryCount}, lastEncoded, out)
 		oldNext := p.next
@@ -51,7 +51,7 @@ func (r *Raft) replicate(peer consensus.NodeID, lastEncoded *batch, out *consens
 // one.
 func (r *Raft) batchSize(i consensus.Index) int {
 	n, bytes := 0, 0
-	for ; i <= r.log.lastIndex() && n < r.opt.entriesMax; i++ {
+	for last := r.lastSendable(); i <= last && n < r.opt.entriesMax; i++ {
 		bytes += entrySize + r.log.commandSize(i)
 		if n > 0 && bytes > r.opt.bytesMax {
 			break
@@ -86,6 +86,12 @@ func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastEncoded *batch, ou
 // sendHeartbeats: a leader sends heartbeats often enough to prevent elections (§5.2; Figure
 // 2, leaders).
 func (r *Raft) sendHeartbeats(out *consensus.Effects) {
+	if r.isStalled() {
+		r.fire(out, ruleHeartbeatsWait, onlyOutcome, consensus.None, milliseconds(r.now-r.diskBusySince))
+		out.SetTimer(HeartbeatTimer, r.opt.heartbeat)
+		return
+	}
+
 	r.fire(out, ruleHeartbeat, heartbeatSent, consensus.None)
 	out.SetTimer(HeartbeatTimer, r.opt.heartbeat)
 	r.renewLease(out)
@@ -96,6 +102,10 @@ func (r *Raft) sendHeartbeats(out *consensus.Effects) {
 // everything that was sent before, so it also detects lost messages (§5.3: the leader
 // retries AppendEntries indefinitely).
 func (r *Raft) broadcastHeartbeat(out *consensus.Effects) {
+	if r.isStalled() { // not even to confirm a read
+		return
+	}
+
 	var lastEncoded batch
 	for _, peer := range r.config().peers {
 		if p := &r.progress[peer]; p.next <= r.log.base {

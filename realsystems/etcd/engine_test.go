@@ -50,6 +50,7 @@ func TestOtherSettingsDiffer(t *testing.T) {
 	for _, test := range []struct{ setting, sequence, want string }{
 		{"option pre-vote off", "isolated-follower", "(isolate C), C:"},
 		{"option check-quorum off", "isolated-leader", `leader: got "A B"`},
+		{"option heartbeats-wait off", "stalled-disk", "(stall A, set A x 2)"},
 		{"option local-reads on", "isolated-leader", `replies: got "ok, 1"`},
 		{"option election-timeout-min 150ms\noption election-timeout-max 300ms", "killed-leader", `500ms), leader: got "B"`},
 		{"off raft.vote-up-to-date", "cut-link", `leader: got "C"`},
@@ -138,6 +139,10 @@ func (c *simulation) control(verb string, id consensus.NodeID) {
 		c.act("operator: force-new-cluster n%d", id)
 	case "pause":
 		c.act("pause n%d 60s", id)
+	case "stall":
+		c.act("disk n%d %s", id, stallTime)
+	case "unstall":
+		c.act("disk n%d 0s", id)
 	case "wake":
 		c.act("wake n%d", id)
 	default:

@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -45,6 +47,7 @@ type liveCluster struct {
 	t          *testing.T
 	memberIDs  map[consensus.NodeID]string // of the current members, as etcd assigned them
 	lastFailed func() string               // sends that request again
+	unstall    func()
 }
 
 // runEtcd runs a sequence on a new cluster. The flag -artifacts keeps the members' disks and logs.
@@ -104,10 +107,29 @@ func (c *liveCluster) control(verb string, id consensus.NodeID) {
 		c.start(id, "--force-new-cluster")
 	case "pause":
 		c.Pause(id)
+	case "stall":
+		c.stall(id)
+	case "unstall":
+		c.unstall()
 	case "wake":
 		c.Wake(id)
 	default:
 		c.t.Fatalf("unknown action %q", verb)
+	}
+}
+
+// stall delays each of a member's calls of fdatasync, until unstall is called.
+func (c *liveCluster) stall(id consensus.NodeID) {
+	// strace finds the threads in /proc, which must therefore be that of the test's PID namespace.
+	tracer := exec.CommandContext(c.t.Context(), "unshare", "--mount-proc",
+		"strace", "-f", "-o", os.DevNull, "-p", strconv.Itoa(c.Up[id].Process.Pid),
+		"-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter="+stallTime)
+	harness.Must(c.t, tracer.Start())
+	time.Sleep(time.Second) // for it to attach to every thread
+
+	c.unstall = func() {
+		harness.Must(c.t, tracer.Process.Kill())
+		_ = tracer.Wait() // it reports the signal
 	}
 }
 

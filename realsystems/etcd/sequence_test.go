@@ -22,6 +22,7 @@ import (
 //	join MEMBER                  starts it with --initial-cluster-state=existing
 //	force-new-cluster MEMBER
 //	pause MEMBER, wake MEMBER
+//	stall MEMBER, unstall MEMBER each write to its disk takes stallTime
 //	isolate MEMBER, cut MEMBER MEMBER, heal
 //	add-voter D, add-learner D, promote D, remove MEMBER
 //	wait DURATION                ends a step, in place of settleTime
@@ -47,6 +48,7 @@ var sequences = []sequence{
 	{"promoted-learner", "add-learner D; promote D; join D; promote D; kill C, set A x 2; kill D"},
 	{"replaced-member", "kill C; remove C; add-learner D; join D; promote D; kill B, set A x 2"},
 	{"wipe-loses-write", "cut A C, set A x 2; kill A, wipe B; join B, wait 15s; get C x"},
+	{"stalled-disk", "stall A, set A x 2; set B y 1; unstall A, wait 15s; get A y"},
 
 	// These have knownDifferences.
 	{"retried-write", "kill B, kill C, set A x 2; start B; start C; set B x 3; retry"},
@@ -62,6 +64,9 @@ func (s sequence) steps() []string { return strings.Split("set A x 1; "+s.script
 // settleTime allows for an election, and for the five seconds that etcd's members must have been connected before it
 // accepts a membership change.
 const settleTime = 7 * time.Second
+
+// stallTime outlasts a request and an election.
+const stallTime = "20s"
 
 // The founding members are N1 to lastFounder.
 const lastFounder, newcomer consensus.NodeID = 3, 4
@@ -105,7 +110,7 @@ type member struct {
 	id consensus.NodeID
 	// distinct is set once it has led, or an action has named it. Until then, it can trade names with another such member.
 	distinct bool
-	// absent is set while the sequence keeps it down, paused or removed.
+	// absent is set while the sequence keeps it down, paused, stalled or removed.
 	absent bool
 }
 
@@ -159,7 +164,7 @@ func (r *runner) do(verb string, args []string) (reply string) {
 	default:
 		m := r.member(args[0])
 		r.control(verb, m.id)
-		m.absent = slices.Contains([]string{"kill", "stop", "wipe", "pause"}, verb)
+		m.absent = slices.Contains([]string{"kill", "stop", "wipe", "pause", "stall"}, verb)
 	}
 	return reply
 }

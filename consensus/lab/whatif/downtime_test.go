@@ -87,6 +87,12 @@ func TestAViolationIsNoCureForDowntime(t *testing.T) {
 	}
 }
 
+func TestAStalledLeaderGetsTheOptionThatFreesIt(t *testing.T) {
+	const stall = "\npace 2/s\nfor 30s\nat 10ms timeout n1\nat 5s disk n1 10s"
+	checkAdvice(t, "preset etcd"+stall, []string{"No service", "Heartbeats wait for the disk"}, "own thread")
+	checkAdvice(t, "preset hashicorp"+stall, []string{"No service", "Heartbeats have their own thread"}, "wait for the disk")
+}
+
 func TestSlowResponsesAreNoOutage(t *testing.T) {
 	checkAdvice(t, "preset etcd\npace 2/s\nfor 20s\nat 5s latency 200ms", []string{"Your run | Nothing goes wrong"}, "No service")
 }

@@ -34,17 +34,18 @@ at 1700ms restart n3
 // optionRuns has the settings of one storm in each row, by engine. Options that would hide each other are in different rows.
 var optionRuns = map[string]map[string]string{
 	"raft": {
-		"timeouts":       "election-timeout-min 80ms, election-timeout-max 120ms, heartbeat 30ms",
-		"limits":         "max-entries 2, inflight 2, max-pending 2",
-		"bytes":          "max-bytes 256",
-		"pre-vote":       "pre-vote on, check-quorum on",
-		"stickiness":     "leader-stickiness on",
-		"snapshots":      "snapshot-every 8, snapshot-keeps 4, snapshot-piece 32",
-		"read-index":     "read-index on",
-		"lease-reads":    "lease-reads on, lease-drift 45",
-		"follower-reads": "follower-reads on",
-		"local-reads":    "local-reads on",
-		"parallel-write": "parallel-write on",
+		"timeouts":         "election-timeout-min 80ms, election-timeout-max 120ms, heartbeat 30ms",
+		"limits":           "max-entries 2, inflight 2, max-pending 2",
+		"bytes":            "max-bytes 256",
+		"pre-vote":         "pre-vote on, check-quorum on",
+		"stickiness":       "leader-stickiness on",
+		"snapshots":        "snapshot-every 8, snapshot-keeps 4, snapshot-piece 32",
+		"read-index":       "read-index on",
+		"lease-reads":      "lease-reads on, lease-drift 45",
+		"follower-reads":   "follower-reads on",
+		"local-reads":      "local-reads on",
+		"parallel-write":   "parallel-write on",
+		"heartbeat-thread": "heartbeat-thread on",
 	},
 	"multipaxos": {
 		"timeouts":     "election-timeout-min 80ms, election-timeout-max 120ms, heartbeat 30ms",
@@ -124,6 +125,16 @@ at 1200ms kill n3
 at 1500ms restart n3
 `,
 	"raft-parallel-interruptions": "option parallel-write on\n" + interruptions,
+	"raft-stalled-disk": `nodes 3
+clients 2
+pace 40/s
+option parallel-write on
+option heartbeats-wait on
+for 2s
+at 0s timeout n1
+at 300ms disk n1 120ms
+at 700ms disk n1 1s
+`,
 	"raft-paused-settings": `nodes 3
 clients 1
 pace 40/s

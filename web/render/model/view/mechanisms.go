@@ -88,7 +88,8 @@ func (x *Index) recordAttempts(run *Run) {
 
 // WritesInBackground reports whether a node handles input while its disk writes.
 func (run *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
-	return run.Role(n.Role).IsLeader && run.IsOptionOn(st, spec.PurposeTolerateSlowDisk)
+	return run.Role(n.Role).IsLeader &&
+		(run.IsOptionOn(st, spec.PurposeTolerateSlowDisk) || run.IsOptionOn(st, spec.PurposeHeartbeatThread))
 }
 
 // IsRuleInUse reports whether a rule matters in this run: it belongs to the basic algorithm, it is switched off, its
