@@ -178,7 +178,10 @@ func compareVerdicts(t *testing.T, s scenario.Script) verdict.Status {
 	hasFailure := slices.ContainsFunc(checks[:], func(c verdict.Check) bool { return c.Status == verdict.Failed })
 	// The page does not probe, and beside other harm a row omits a stall that the settings allow.
 	probeFails := strings.HasPrefix(end.Recovery, "stalled") || strings.Contains(printed.stderr, "in a copy")
-	if (row.Effect == replayed.Fails) != (hasFailure || probeFails) {
+	// Downtime alone can fail a row, though it fails none of the page's checks. Then both must report the same downtime.
+	downtime := run.Findings(0, view.Cursor{T: s.End(), Events: run.CountEventsUntil(s.End())}).Lines(&s.Setup)
+	failsByDowntime := row.Effect == replayed.Fails && len(downtime) > 0 && slices.Equal(row.Harm, downtime)
+	if (row.Effect == replayed.Fails) != (hasFailure || probeFails || failsByDowntime) {
 		t.Fatalf("what-if reports %q, but the page has %+v, and recovery is %q\n%s", harm, checks, end.Recovery, row.Script)
 	}
 	if page.Status() == verdict.Unknown {
