@@ -21,6 +21,7 @@
 //	downtime.go when an outage needs a cure, and what earns that name
 //	price.go    what works worse than before
 //	timing.go   how a cure is told from luck
+//	shortened.go the remark on Parley's shortened timeouts
 package whatif
 
 import (

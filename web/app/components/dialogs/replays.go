@@ -6,7 +6,6 @@ import (
 	"parley/consensus/lab/whatif/result"
 	"parley/web/app/page"
 	"parley/web/app/tools"
-	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
 
@@ -73,9 +72,6 @@ func NewReplays(p *page.Page) Replays {
 		hint = texts.Get("whatif.choose")
 	}
 	c.Introduction = texts.Join(introduction, hint)
-	if note := narrate.DescribeShortenedTimes(&side.Run); note != "" {
-		c.Introduction = texts.Join(c.Introduction, note)
-	}
 
 	switch {
 	case d.IsRunning():

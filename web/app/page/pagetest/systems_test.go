@@ -250,3 +250,18 @@ func TestSampledARequestSucceedsAfterAFailover(t *testing.T) {
 		}
 	}
 }
+
+func TestParleysDefaultsUndoAPresetWithRealTimes(t *testing.T) {
+	j := beginJourney(t, "hdfs")
+	button := func(name string) widget.Button {
+		groups := panels.NewParameters(j.Workspace).Groups
+		g := groups[slices.IndexFunc(groups, func(g panels.ParameterGroup) bool { return g.Presets != nil })]
+		return g.Presets[slices.IndexFunc(g.Presets, func(b widget.Button) bool { return b.Name == name })]
+	}
+	pressed := func() string { return fmt.Sprint(button("hadoop").Pressed, button("defaults").Pressed) }
+
+	j.Acted(button("hadoop").Do)
+	Expect(t, "the buttons with real times", pressed(), "true false")
+	j.Acted(button("defaults").Do)
+	Expect(t, "the buttons afterwards", pressed(), "false true")
+}

@@ -52,7 +52,8 @@ func headingOf(s *view.Scene) (heading []string) {
 		noRequests, noOutage = "overview.part.no-requests", "overview.part.no-outage"
 	}
 
-	sentences := append(narrate.DescribeIncidents(run, s.Cursor), narrate.DescribeFindings(run, s.Cursor, run.Findings(s.TimelineStart, s.Cursor))...)
+	findings := run.Findings(s.TimelineStart, s.Cursor)
+	sentences := append(narrate.DescribeIncidents(run, s.Cursor), narrate.DescribeFindings(run, s.Cursor, findings)...)
 	switch {
 	case len(sentences) > 0:
 	case !isOverview(s) && s.Cutoff == "":
@@ -64,7 +65,7 @@ func headingOf(s *view.Scene) (heading []string) {
 	}
 
 	heading = append(append(heading, sentences...), narrate.DescribeSetup(run))
-	if note := narrate.DescribeShortenedTimes(run); note != "" {
+	if note := narrate.DescribeShortenedTimes(run); note != "" && findings.Total() > 0 {
 		heading = append(heading, note)
 	}
 	return heading
