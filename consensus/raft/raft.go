@@ -237,6 +237,10 @@ func (r *Raft) configure(s *consensus.Settings, out *consensus.Effects) {
 	old := r.opt
 	r.opt = readOptions(s.Options)
 	r.rulesOff = s.Off
+	if r.opt.heartbeatsWait && !old.heartbeatsWait { // nobody has timed the write that may be under way
+		r.diskBusySince = r.now
+	}
+
 	if r.role != Leader {
 		if r.opt.electionMin != old.electionMin || r.opt.electionMax != old.electionMax {
 			r.resetElectionTimer(out)

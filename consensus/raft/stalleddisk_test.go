@@ -49,3 +49,31 @@ func TestPresetsWithASlowLeaderDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestAWaitCountsFromWhenHeartbeatsBeginToWait(t *testing.T) {
+	script, err := scenario.ParseFor(`nodes 3
+		clients 1
+		option parallel-write on
+		option heartbeat 100ms
+		option election-timeout-min 1s
+		option election-timeout-max 2s
+		at 10ms timeout n1
+		at 5s disk n1 1s
+		at 5s request c1 via n1: set x 1
+		at 5050ms option heartbeats-wait on`, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	world, err := catalog.Start(script)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	world.RunUntil(5149*consensus.Millisecond, 0)
+	_, events := world.Drain()
+	for _, e := range events {
+		if e.Kind == trace.Rule && world.Protocol().Rules[e.RuleNumber()-1].ID == "raft.heartbeats-wait" {
+			t.Errorf("N1 falls silent at %d ns, before it has waited for a heartbeat interval", e.T)
+		}
+	}
+}
