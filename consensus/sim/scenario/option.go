@@ -82,7 +82,7 @@ func optionValueError(o *spec.OptionInfo, given string) error {
 		return phrase.Errorf("{1} must be on or off, not {2}", o.Name, given)
 	case o.OnlyChoices:
 		return phrase.Errorf("{1} must be one of {2}, not {3}", o.Name, choices, given)
-	case o.Unit == "ms" && o.Min == 0:
+	case o.ImpliedUnit != "" && o.Min == 0:
 		return phrase.Errorf("{1} must be 0, or 1ms to {2}, not {3}", o.Name, FormatOption(o, o.Max), given)
 	case len(o.Choices) > 0:
 		return phrase.Errorf("{1} must be {2} or a number from {3} to {4}, not {5}", o.Name, choices, int(o.Min), int(o.Max), given)
