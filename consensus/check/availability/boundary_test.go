@@ -130,3 +130,16 @@ func TestReadsDoNotShortenTheLongestOutage(t *testing.T) {
 		}
 	}
 }
+
+func TestFiveSecondsAreLongHoweverPatientTheClients(t *testing.T) {
+	for length, want := range map[consensus.Duration]bool{5*consensus.Second - 1: false, 5 * consensus.Second: true} {
+		m, _ := observeAfterElection(3, 0)
+		m.patiences.set(0, 60*consensus.Second)
+		m.Observe(new(clientEvent(trace.Invoke, 1, consensus.Second)))
+
+		findings := m.Findings(Window{To: consensus.Second + length, Events: m.eventCount})
+		if findings.Total() != length || findings.HasLong(FoundOutage) != want {
+			t.Errorf("a wait of %v: got %+v", length, findings)
+		}
+	}
+}

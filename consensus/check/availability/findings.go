@@ -91,7 +91,7 @@ func (fs Findings) Last(kind FindingKind) (Finding, bool) {
 	return Finding{}, false
 }
 
-// HasLong reports whether a finding of a kind goes beyond an ordinary failover.
+// HasLong reports whether a finding of a kind IsLong. Such a finding gets a notice on the page, and remedies in what-if.
 func (fs Findings) HasLong(kind FindingKind) bool {
 	return slices.ContainsFunc(fs.Of(kind), func(f Finding) bool { return f.IsLong })
 }
