@@ -143,3 +143,20 @@ func TestFiveSecondsAreLongHoweverPatientTheClients(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOutagesOfOneFaultAddUp(t *testing.T) {
+	const s = consensus.Second
+	for secondFault, want := range map[trace.Kind]bool{trace.Boot: true, trace.Crash: false} {
+		m, _ := observeAfterElection(5, 0)
+		m.cluster.Setup.Parameters[scenario.Patience] = int64(60 * s)
+		for _, e := range []trace.Event{
+			{Kind: trace.Crash, T: s, Node: 2}, clientEvent(trace.Invoke, 1, s), clientEvent(trace.Response, 1, 4*s),
+			{Kind: secondFault, T: 6 * s, Node: 3}, clientEvent(trace.Invoke, 1, 6*s), clientEvent(trace.Response, 1, 9*s),
+		} {
+			m.Observe(&e)
+		}
+		if findings := m.Findings(Window{To: 10 * s, Events: m.eventCount}); findings.Total() != 6*s || findings.HasLong(FoundOutage) != want {
+			t.Errorf("with %v between them: got %+v", secondFault, findings)
+		}
+	}
+}
