@@ -17,6 +17,7 @@ import (
 type Fault struct {
 	Events  []int    // the numbers of the events that begin it for the first time: one for each of its nodes or links
 	Periods []Period // in the order of time; at least one
+	Actions []uint32 // the numbers, from 1, of all actions that begin it or a repetition
 
 	effects []effect
 }
@@ -30,7 +31,8 @@ const notEnded consensus.Time = math.MaxInt64
 type change struct {
 	Period
 	effect
-	event int
+	event  int
+	action uint32
 }
 
 // Index follows the events of a run. The zero value is ready to use.
@@ -73,7 +75,7 @@ func (x *Index) Add(e *trace.Event, i int, matchesSetup bool, text string) {
 		}
 	}
 
-	switch c := (change{Period{e.T, notEnded}, now, i}); {
+	switch c := (change{Period{e.T, notEnded}, now, i, e.ID}); {
 	case isNormal:
 	case isSetting:
 		x.settings = append(x.settings, c)
@@ -112,8 +114,12 @@ func group(changes []change) (faults []Fault) {
 		}
 
 		var f Fault
+		var actions []uint32
 		others := slices.DeleteFunc(slices.Clone(changes[:end]), func(c change) bool {
 			isJoined := c.event == first.event || c.To == first.To && c.isLike(first.effect)
+			if isJoined {
+				actions = append(actions, c.action)
+			}
 			if isJoined && !slices.Contains(f.effects, c.effect) {
 				f.Events, f.effects = append(f.Events, c.event), append(f.effects, c.effect)
 			}
@@ -130,6 +136,7 @@ func group(changes []change) (faults []Fault) {
 			faults = append(faults, f)
 		}
 		faults[k].Periods = append(faults[k].Periods, first.Period)
+		faults[k].Actions = append(faults[k].Actions, actions...)
 	}
 	return faults
 }
@@ -142,4 +149,20 @@ func (f *Fault) isRepeatedBy(other *Fault) bool {
 		}
 	}
 	return len(f.effects) == len(other.effects)
+}
+
+// IsRefusal reports whether the fault is an action that the World did not carry out.
+func (f *Fault) IsRefusal() bool { return len(f.effects) > 0 && f.effects[0].kind == trace.Refused }
+
+// Continues reports whether the fault takes over from another without a repair, and only changes its value: a slow disk gets slower.
+func (f *Fault) Continues(other *Fault) bool {
+	for _, e := range f.effects {
+		hasOtherValue := func(o effect) bool { return e.replaces(o) && o.replaces(e) }
+		if !e.isAdjustable() || !slices.ContainsFunc(other.effects, hasOtherValue) {
+			return false
+		}
+	}
+
+	takesOver := func(p Period) bool { return p.To == f.Periods[0].From }
+	return len(f.effects) > 0 && len(f.effects) == len(other.effects) && slices.ContainsFunc(other.Periods, takesOver)
 }
