@@ -162,13 +162,12 @@ func TestCuresHoldWithFurtherTimings(t *testing.T) {
 				continue
 			}
 			cures++
-			for c := (confirmation{tried: result.Timings, counted: result.Timings}); c.tried < result.Timings+further && row.Effect != result.Lucky; {
-				r := must(table.start(i, c.nextTiming()))
-				for !r.advance() {
-				}
-				c.record(&row, r)
+			e := table.evidence[i]
+			for e.timings += further; judge(e).effect == result.Unconfirmed; {
+				table.unconfirmed = []int{i}
+				must(table.Advance())
 			}
-			if row.Effect == result.Lucky {
+			if row = table.Rows[i]; row.Effect == result.Lucky {
 				refuted++
 				t.Log(s.Setup.Engine, seed, phrase.English(fmt.Sprint(row.Label, row.Harm)))
 			}

@@ -39,7 +39,7 @@ var reportedOutages = map[string]struct {
 	"proposers-contend":               {[]string{"No service for 8 s, from 2.0 s to the end", "option back-off-min 50ms | Prevents it"}, "Nothing in this run"},
 	"a-rolling-restart-does-not-wait": {[]string{"No service for 3.4 s in all: 1.8 s from 6.1 s, then 1.5 s from 10.2 s"}, "Nothing goes wrong"},
 	"the-last-in-sync-broker-dies": {
-		[]string{"No service for 12 s", "eligible leader replicas | Prevents it", "enable: on | Helps here, but confirmed writes can be lost"}, "A write waits",
+		[]string{"No service for 12 s", "eligible leader replicas | Shortens it from 12 s to 3.6 s", "enable: on | Shortens it from 12 s to 3.6 s, but confirmed writes can be lost"}, "A write waits",
 	},
 	"load-and-no-fault":  {[]string{"Your run | Nothing goes wrong"}, "No service"},
 	"the-leader-crashes": {[]string{"Your run | No service for 0.6 s, from 3.0 s"}, "option"},
@@ -63,7 +63,7 @@ func BenchmarkReportedOutages(b *testing.B) {
 }
 
 func TestAnOutageThatTheScriptCutsOff(t *testing.T) {
-	checkAdvice(t, "raft-dropped-pre-vote", []string{"stale PreVote | Prevents it"}, "Helps")
+	checkAdvice(t, "raft-dropped-pre-vote", []string{"stale PreVote | Shortens it from 25.9 s to 10 s"}, "Prevents")
 }
 
 func TestAnOutageThatGoesOnIsNotCured(t *testing.T) {
@@ -100,7 +100,7 @@ func TestSlowResponsesAreNoOutage(t *testing.T) {
 func TestARaisedTimeoutIsTriedAtItsDefault(t *testing.T) {
 	const script = "nodes 3\nclients 4\npace 20/s\noption election-timeout-min 3s\noption election-timeout-max 6s\nfor 15s\n" +
 		"at 10ms timeout n1\nat 2s crash n1"
-	checkAdvice(t, script, []string{"option election-timeout-max 300ms | Prevents it", "after 150ms instead of 3s"}, "PreVote")
+	checkAdvice(t, script, []string{"option election-timeout-max 300ms | Shortens it from 4.2 s to 0.6 s", "after 150ms instead of 3s"}, "Prevents")
 }
 
 func TestDowntimeThatIsNoOutage(t *testing.T) {
@@ -149,14 +149,14 @@ func TestSampledOrdinaryRunsGetNoRemedy(t *testing.T) {
 				s := parse("engine " + p.Name + "\nclients 3\npace 10/s\nfor 8s")
 				s.Setup.Seed = seed + 1
 				table := withAllRows(must(New(s, nil)))
-				if row := table.Rows[0]; table.original.onlyWaits && len(row.Harm) > 0 {
+				if row := table.Rows[0]; table.original.concern() <= downtime && len(row.Harm) > 0 {
 					t.Errorf("seed %d, without a fault: %s", s.Setup.Seed, phrase.English(strings.Join(row.Harm, "; ")))
 				}
 
 				for _, leader := range table.original.checks.Cluster.Leaders().Members() {
 					s.Duration *= 2
 					s.Insert(s.Duration/2, scenario.Action{Kind: scenario.Crash, Node: leader})
-					if table = withAllRows(must(New(s, nil))); table.original.onlyWaits && len(table.original.harm) > 0 {
+					if table = withAllRows(must(New(s, nil))); table.original.concern() == downtime {
 						t.Errorf("seed %d, with a crash of the leader: %s", s.Setup.Seed, cells(table.Rows[0]))
 					}
 					break

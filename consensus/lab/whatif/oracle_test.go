@@ -121,7 +121,7 @@ func TestExtendedNoCureForAnOutageIsFalse(t *testing.T) {
 			for range scriptsPerAlgorithm {
 				script := troubledScript(p, random)
 				table := must(Advise(parse(script)))
-				if !withFirstRow(table).original.hasOnlyDowntime() {
+				if withFirstRow(table).original.concern() == guarantees {
 					continue
 				}
 

@@ -5,8 +5,8 @@
 // Actions keep their times and their nodes, and a row says where that makes them a different fault. After the last one,
 // the load stops, delivery becomes automatic, and the cluster gets time to settle. Nothing is restarted or healed.
 //
-// A change that seems to help is then replayed with other timings, until the same kind of harm returns in one of them. A cure
-// for a stall or an outage must first hold while the load goes on, and leave a cluster that can replace its leader.
+// A change that seems to help is then replayed for longer, and with other timings. What those replays show is judged in
+// one place, by a function that runs nothing: start reading at judgment.go.
 //
 // The experiments of package recovery ask a similar question about a stall, but change a copy from the end of the run on.
 //
@@ -18,13 +18,16 @@
 //	replay.go   one replay, and when it has settled
 //	action.go   how an action carries over to a run that has diverged
 //	outcome.go  what went wrong
-//	downtime.go when an outage needs a cure, and what earns that name
+//	downtime.go which downtime needs a cure
+//	ending.go   what is kept of a replay, and how it becomes a row
+//	judgment.go whether a change is a cure
 //	price.go    what works worse than before
-//	timing.go   how a cure is told from luck
+//	timing.go   the variations of a run, which tell a cure from luck
 //	shortened.go the remark on Parley's shortened timeouts
 package whatif
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus/catalog"
@@ -46,7 +49,15 @@ type Table struct {
 	trials   []trial           // by row
 
 	original, current *replay
-	unconfirmed       []confirmation
+	evidence          []*evidence // by row; nil for the first
+	unconfirmed       []int       // the rows that need more timings
+	controls          []control
+}
+
+// control is the unchanged run with another timing. All rows share it.
+type control struct {
+	timing timing
+	*ending
 }
 
 // New returns the table of some changes to a script, which lasts until its End. It returns an error for the user if the
@@ -90,8 +101,9 @@ func (t *Table) Lines(row int) []string { return t.trials[row].change.lines(t.pr
 // with the first row, and with each step of a margin.
 func (t *Table) Progress() (count, total int) {
 	count = len(t.Rows) * result.ReplaysPerRow
-	for _, c := range t.unconfirmed {
-		count -= result.Timings - c.tried
+	for _, row := range t.unconfirmed {
+		e := t.evidence[row]
+		count -= result.Timings - result.Timings*len(e.others)/e.timings
 	}
 	return count, len(t.trials) * result.ReplaysPerRow
 }
@@ -111,7 +123,7 @@ func (t *Table) Advance() (hasChanged bool, err error) {
 	case len(t.Rows) < len(t.trials):
 		t.current, err = t.start(len(t.Rows), timing{})
 	default:
-		t.current, err = t.start(t.unconfirmed[0].row, t.unconfirmed[0].nextTiming())
+		t.current, err = t.startPair(t.unconfirmed[0], t.evidence[t.unconfirmed[0]].nextTiming())
 	}
 	if err != nil || !t.current.advance() {
 		return false, err
@@ -119,24 +131,43 @@ func (t *Table) Advance() (hasChanged bool, err error) {
 
 	r := t.current
 	t.current = nil
+	end := r.finish()
 	switch {
-	case r.timing.isProlonged:
-		r.recordProlonged(&t.Rows[len(t.Rows)-1])
-		t.finishRow(r)
+	case r.isOriginal():
+		t.addOriginal(r)
 		return true, nil
-	case r.timing.number == 0:
-		return true, t.addRow(r)
-	case t.unconfirmed[0].row == 0:
-		return t.recordControl(r), nil
+	case r.rowIndex == 0:
+		t.controls = append(t.controls, control{r.timing, end})
+		t.current, err = t.start(r.controlFor, r.timing)
+		return false, err
+	}
+	return t.record(r.rowIndex, r.timing, end)
+}
+
+// startPair begins the replay of a row with some timing, or first the unchanged run with which it is to be compared.
+func (t *Table) startPair(row int, timing timing) (*replay, error) {
+	if t.unchanged(row, timing) != nil {
+		return t.start(row, timing)
 	}
 
-	c := &t.unconfirmed[0]
-	if !c.record(&t.Rows[c.row], r) {
-		return false, nil
+	r, err := t.start(0, timing)
+	if err == nil {
+		r.controlFor = row
 	}
-	t.raiseUnlessCured(c.row)
-	t.unconfirmed = t.unconfirmed[1:]
-	return true, nil
+	return r, err
+}
+
+// unchanged returns the run with which a row's replay is compared, or nil if that has yet to be replayed.
+func (t *Table) unchanged(row int, timing timing) *ending {
+	if !t.evidence[row].needsControl(timing) {
+		return t.original.ending
+	}
+	for _, c := range t.controls {
+		if c.timing == timing {
+			return c.ending
+		}
+	}
+	return nil
 }
 
 // start begins a replay for the row with the given index.
@@ -150,7 +181,10 @@ func (t *Table) start(row int, timing timing) (*replay, error) {
 		return nil, err
 	}
 
-	r := &replay{outcome: newOutcome(world), script: &t.script, trial: t.trials[row], timing: timing, firstIntervention: firstIntervention(&t.script)}
+	r := &replay{
+		outcome: newOutcome(world), ending: &ending{}, script: &t.script, trial: t.trials[row], rowIndex: row,
+		timing: timing, firstIntervention: firstIntervention(&t.script),
+	}
 	if t.original == nil {
 		t.original = r
 		r.targets, r.lowered = make([]target, len(t.script.Actions)), t.loweredTimeouts()
@@ -162,34 +196,55 @@ func (t *Table) start(row int, timing timing) (*replay, error) {
 	return r, nil
 }
 
-// addRow adds the row of a change's first replay. If that seems to cure a stall or an outage, its prolonged replay comes next.
-func (t *Table) addRow(r *replay) (err error) {
-	row, _ := r.row()
-	t.Rows = append(t.Rows, row)
-	if r.isOriginal() && t.advises {
+// addOriginal adds the row of the user's run.
+func (t *Table) addOriginal(r *replay) {
+	row := r.rowFor(judgeOriginal(r.ending), r.ending)
+	row.Timings = timingsFor(cmp.Or(r.eventsToEnd, r.world.EventCount()))
+	t.Rows, t.evidence = append(t.Rows, row), append(t.evidence, nil)
+	if t.advises {
 		t.addRemedies(r)
 	}
-
-	if row.Effect == result.Unconfirmed && t.original.hasOnlyDowntime() {
-		t.current, err = t.start(len(t.Rows)-1, timing{isProlonged: true})
-		return err
-	}
-	t.finishRow(r)
-	return nil
 }
 
-// finishRow queues what follows from the last row.
-func (t *Table) finishRow(r *replay) {
-	row := len(t.Rows) - 1
+// record adds a replay to the evidence of a row, judges it anew, and queues what it still needs.
+func (t *Table) record(row int, replayed timing, end *ending) (hasChanged bool, err error) {
+	tr := t.trials[row]
+	longestRaised, lowers := t.timeoutsIn(tr.change)
 	switch {
-	case t.Rows[row].Effect != result.Unconfirmed:
-		t.raiseUnlessCured(row)
-	case t.original.onlyWaits && len(t.unconfirmed) == 0:
-		t.unconfirmed = []confirmation{{}, {row: row, otherHarm: r.harm}} // see recordControl
+	case replayed.number > 0:
+		t.evidence[row].others = append(t.evidence[row].others, pair{t.unchanged(row, replayed), end})
+	case replayed.prolongation > 0:
+		t.evidence[row].prolonged = pair{t.unchanged(row, replayed), end}
 	default:
-		t.unconfirmed = append(t.unconfirmed, confirmation{row: row, otherHarm: r.harm})
+		t.Rows, t.evidence = append(t.Rows, result.Row{}), append(t.evidence, &evidence{
+			own: pair{t.original.ending, end}, timings: t.Rows[0].Timings, lowersTimeouts: lowers, risksWrites: tr.risksWrites,
+			isManual: slices.ContainsFunc(t.script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Manual }),
+		})
+	}
+
+	e := t.evidence[row]
+	j := judge(e)
+	isFinal := j.effect != result.Unconfirmed
+	if replayed.number > 0 && !isFinal {
+		return false, nil
+	}
+	t.Rows[row] = j.row(e.own, tr.prices)
+
+	switch {
+	case replayed.number > 0:
+		t.unconfirmed = t.unconfirmed[1:]
+		t.raiseUnlessCured(row)
+		return true, nil
+	case isFinal:
+		t.raiseUnlessCured(row)
+	case replayed.prolongation == 0 && e.needsProlonged():
+		t.current, err = t.startPair(row, timing{prolongation: max(prolongationMin, expiries*longestRaised)})
+		return true, err
+	default:
+		t.unconfirmed = append(t.unconfirmed, row)
 	}
 	t.dropNeedlessPair()
+	return true, nil
 }
 
 // raiseUnlessCured tries the next step of a margin whose row is final.
