@@ -77,9 +77,12 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	case "option":
 		o := Option{Name: s.next()}
 		o.Value, o.Verbatim, err = s.nextOptionValue(o.Name)
-		setup.Options = append(setup.Options, o)
 
-		// Options and rules are recorded by name, because a script may have one such line for each of them.
+		// As in a configuration file, the last line for an option counts. So a line of the what-if table can be pasted.
+		setup.Options = append(slices.DeleteFunc(setup.Options, func(earlier Option) bool { return earlier.Name == o.Name }), o)
+		delete(p.settingLines, "option "+o.Name)
+
+		// Options and rules are recorded by name, because a script may have such a line for each of them.
 		return cmp.Or(p.explainRealSetting(o.Name), checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
 	case "off":
 		rule := s.next()

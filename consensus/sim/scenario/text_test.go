@@ -268,7 +268,6 @@ func TestRefusals(t *testing.T) {
 		{"option heartbeat", `"" is not a value in canonical form, such as 1 or 50ms`},
 		{"option x 3600000", `"3600000" is not a value in canonical form`},
 		{"option x 2000000000s", `the value of x is too large`},
-		{"option x 1\noption x 2", `line 2: "option x 2": option x is already set on line 1`},
 		{"off a\noff a", `line 2: "off a": off a is already set on line 1`},
 		{"title", `the title is missing; write "" for an empty one`},
 		{"title " + long, `a title can be at most 120 bytes, not 200`},
