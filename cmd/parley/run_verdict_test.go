@@ -16,6 +16,7 @@ import (
 	"parley/consensus/lab/whatif"
 	replayed "parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/scenario/scenariotest"
 	"parley/consensus/sim/trace/journal"
 	"parley/consensus/spec"
 	"parley/internal/phrase"
@@ -136,6 +137,7 @@ func compareVerdicts(t *testing.T, s scenario.Script) verdict.Status {
 		}
 	}
 	row := table.Rows[0]
+	row.Script = scenario.Edit(row.Script, func(s *scenario.Script) { scenariotest.LetSettle(s, row.End) })
 	run := pageOf(t, row.Script)
 	page := run.Verdict(view.Cursor{Events: run.Len()})
 	printed := parley(row.Script, "run", "-format", "json", "-")

@@ -158,7 +158,7 @@ func (r *replay) describe(differences []string) {
 	if !r.isOriginal() && r.isChecked {
 		row.End = max(row.End, r.differsAt)
 	}
-	row.Script = scenario.Script{Setup: *w.Setup(), Actions: w.Actions(), Duration: row.End}.String()
+	row.Script = r.changedScript()
 }
 
 // rowFor returns the row that describes a run with some effect, given the user's run.

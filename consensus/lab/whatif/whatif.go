@@ -94,9 +94,6 @@ func (t *Table) addChanges(changes []Change) error {
 	return nil
 }
 
-// Lines returns the lines of a script that make the change of a row. They take the place of any that set the same.
-func (t *Table) Lines(row int) []string { return t.trials[row].change.lines(t.protocol) }
-
 // Progress returns how many replays are over or have become unnecessary, and how many there can be. The total may grow
 // with the first row, and with each step of a margin.
 func (t *Table) Progress() (count, total int) {
