@@ -28,6 +28,7 @@ type replayState struct {
 	side             int            // the side that was changed
 	changeKey        string         // what was changed, as a part of the keys of texts: "on" for rules, or "file"
 	restAt           consensus.Time // where playing stops; 0: where a guarantee breaks
+	onShown          func()         // may be nil
 	outcomeAnnounced bool
 	violationReached bool
 }
@@ -147,12 +148,31 @@ func hasFaults(script string) bool {
 // leadIn is how long before its difference a row begins to play: about a round trip with the default latency.
 const leadIn = 40 * consensus.Millisecond
 
-// PlayRow replaces the run of a side with a replay, and plays it from shortly before its difference, or else from its first
-// action. It stops at that difference, or else where a guarantee breaks. Undo returns.
+// PlayRow replaces the run of a side with a replay. An overview or a long run is shown as the visitor was looking at theirs.
+// Any other plays from shortly before its difference, or else from its first action. It stops at that difference, or else
+// where a guarantee breaks. Undo returns.
 // It requires [Traits.CanEdit].
 func (r *Replay) PlayRow(side int, row result.Row) {
 	w, scripts := r.ws, r.ws.Scripts()
-	scripts[side] = row.Script
+	scripts[side] = r.scriptOf(side, row)
+	offerUndo := func() { w.History.OfferUndo(texts.Get("whatif.playing", "change", texts.Sentence(row.Label))) }
+
+	// Whoever has come this far needs no hint on how to begin.
+	w.Actions.recordHasActed()
+	w.HasActedOnce = false
+
+	// In tabs, the room has to play a run before anybody can look at it.
+	if w.Traits().CanSimulate && (w.Timeline.ShowsOverview() || w.Player.Sides[side].IsLong()) {
+		restoreView := r.saveView()
+		r.open(scripts, player.Goal{Frontier: w.RunEnd()}, func() {
+			r.current = &replayState{side: side, outcomeAnnounced: true, onShown: func() {
+				restoreView()
+				offerUndo()
+			}}
+		})
+		return
+	}
+
 	goal := player.Goal{Frontier: row.End, Playing: true}
 	if row.DiffersAt > 0 {
 		goal.Cursor = max(0, row.DiffersAt-leadIn)
@@ -162,15 +182,60 @@ func (r *Replay) PlayRow(side int, row result.Row) {
 	r.open(scripts, goal, func() {
 		r.current = &replayState{side: side, restAt: row.DiffersAt, outcomeAnnounced: true}
 		w.IsSheetUp = false // it would cover the run
-		w.History.OfferUndo(texts.Get("whatif.playing", "change", texts.Sentence(row.Label)))
+		offerUndo()
 	})
+}
+
+// scriptOf returns the script of a row, without the length that the table was asked to cover. The title and the captions
+// of a built-in scenario are left out too, because they tell of the failure.
+func (r *Replay) scriptOf(side int, row result.Row) string {
+	var length consensus.Duration
+	scenario.Edit(r.ws.Player.Sides[side].Script, func(own *scenario.Script) { length = own.Duration })
+
+	return scenario.Edit(row.Script, func(s *scenario.Script) {
+		s.Duration = length
+		if o := r.ws.Share.Origin(); o != nil && o.Scenario() != "" {
+			s.Markers = nil
+			if s.Title == o.Title {
+				s.Title = ""
+			}
+		}
+	})
+}
+
+// saveView returns a function that shows the present moment and time range in another run. It computes what that run lacks.
+func (r *Replay) saveView() (restore func()) {
+	w := r.ws
+	if w.Timeline.ShowsWholeRun() {
+		return w.Timeline.ShowWholeRun
+	}
+
+	at, window := w.Player.T(), w.Timeline.Window()
+	return func() {
+		w.Player.WhenComputed(at, func() {
+			w.JumpTo(at)
+			w.Timeline.Window() // its scale depends on the run
+			w.Timeline.ShowWindow(window.Start, window.Span)
+		})
+	}
+}
+
+// handleRunShown is called once the page has been set up for a new run.
+func (r *Replay) handleRunShown() {
+	if state := r.current; state != nil && state.onShown != nil {
+		onShown := state.onShown
+		state.onShown = nil
+		onShown()
+	}
 }
 
 // open replaces the runs with variants of them, also in tabs. It calls then once Undo leads back.
 func (r *Replay) open(scripts []string, goal player.Goal, then func()) {
 	w := r.ws
 	inPlayground := func() {
+		look := w.Share.Look
 		w.ReplaceRuns(scripts, &goal)
+		w.Share.Look = look
 		then()
 	}
 	if w.Traits().CanSimulate {
