@@ -20,7 +20,14 @@ func newProgressBar(stderr io.Writer) progressFunc {
 	if file == nil {
 		return func(float64, string, ...any) {}
 	}
-	bar := progressbar.NewOptions(100, progressbar.OptionSetWriter(file), progressbar.OptionSetWidth(20),
+
+	// A line that wraps cannot be drawn over, so the bar leaves room for the percentage, the text and the echo of Ctrl-C.
+	const barWidthMin, barWidthMax, textWidth = 5, 20, 48
+	barWidth := barWidthMax
+	if width := terminalWidth(file); width > 0 {
+		barWidth = min(max(width-textWidth, barWidthMin), barWidthMax)
+	}
+	bar := progressbar.NewOptions(100, progressbar.OptionSetWriter(file), progressbar.OptionSetWidth(barWidth),
 		progressbar.OptionSetPredictTime(false), progressbar.OptionShowDescriptionAtLineEnd())
 	var (
 		mu         sync.Mutex
@@ -37,7 +44,7 @@ func newProgressBar(stderr io.Writer) progressFunc {
 		lastFormat, lastDrawn = format, time.Now()
 		if format == "" {
 			// On Windows, bar.Clear only moves the cursor.
-			fmt.Fprintf(file, "\r%*s\r", utf8.RuneCountInString(bar.String()), "")
+			fmt.Fprintf(file, "\r%*s\r", utf8.RuneCountInString(bar.String())+len("^C"), "")
 			return
 		}
 		_ = bar.Set(min(int(100*done), 99)) // A full bar is never drawn again.

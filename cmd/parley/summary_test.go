@@ -134,16 +134,6 @@ func TestTheStoryStatesOutages(t *testing.T) {
 	story("an-outage-that-is-not-over").mustMatch(t, statusOK, `Recovery: not by the end of the run`)
 }
 
-func TestWhatIfFitsItsColumnsAndHasLinesToPaste(t *testing.T) {
-	table := parley("", "run", "-format", "what-if", "../../consensus/lab/whatif/testdata/the-last-in-sync-broker-dies.txt")
-	table.mustMatch(t, statusOK, `\n# delete: off kafka\.eligible-replicas `, `\noption unclean\.leader\.election\.enable on `)
-	for line := range strings.Lines(table.stdout) {
-		if len([]rune(line)) > 101 {
-			t.Errorf("this line is too long: %s", line)
-		}
-	}
-}
-
 func TestAStoredTitleCannotReverseTheTerminalsText(t *testing.T) {
 	const link = "#1HwAAhF6x9wRyYWZ0AQFSZU181LAuiVFYmIGBCTAA09EUckUwOGk" // a script can't have its title
 

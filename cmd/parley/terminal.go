@@ -52,6 +52,16 @@ func terminalOf(w io.Writer) *os.File {
 	return nil
 }
 
+// terminalWidth returns the number of columns of the terminal behind a writer, or 0 if there is none.
+func terminalWidth(w io.Writer) int {
+	if file := terminalOf(w); file != nil {
+		if width, _, err := term.GetSize(int(file.Fd())); err == nil {
+			return width
+		}
+	}
+	return 0
+}
+
 // terminalWriter escapes control characters, which a terminal would obey. Messages need that because they quote
 // untrusted pages, links and sites. Each Write must contain whole characters.
 type terminalWriter struct{ io.Writer }
