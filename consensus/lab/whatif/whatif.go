@@ -21,6 +21,8 @@
 //	downtime.go which downtime needs a cure
 //	ending.go   what is kept of a replay, and how it becomes a row
 //	judgment.go whether a change is a cure
+//	needed.go   which faults an outage needed
+//	suspect.go  the faults of a run, and their names
 //	price.go    what works worse than before
 //	timing.go   the variations of a run, which tell a cure from luck
 //	shortened.go the remark on Parley's shortened timeouts
@@ -52,6 +54,7 @@ type Table struct {
 	evidence          []*evidence // by row; nil for the first
 	unconfirmed       []int       // the rows that need more timings
 	controls          []control
+	inquiry           inquiry
 }
 
 // control is the unchanged run with another timing. All rows share it.
@@ -97,7 +100,7 @@ func (t *Table) addChanges(changes []Change) error {
 // Progress returns how many replays are over or have become unnecessary, and how many there can be. The total may grow
 // with the first row, and with each step of a margin.
 func (t *Table) Progress() (count, total int) {
-	count = len(t.Rows) * result.ReplaysPerRow
+	count = len(t.Rows)*result.ReplaysPerRow - t.inquiry.remaining()
 	for _, row := range t.unconfirmed {
 		e := t.evidence[row]
 		count -= result.Timings - result.Timings*len(e.others)/e.timings
@@ -107,7 +110,7 @@ func (t *Table) Progress() (count, total int) {
 
 // Done reports whether all rows are final.
 func (t *Table) Done() bool {
-	return len(t.Rows) == len(t.trials) && len(t.unconfirmed) == 0 && t.current == nil
+	return len(t.Rows) == len(t.trials) && len(t.unconfirmed) == 0 && t.current == nil && t.inquiry.remaining() == 0
 }
 
 // Advance simulates a few thousand events, and probes the cluster if a replay ends. It reports whether Rows has changed.
@@ -116,6 +119,8 @@ func (t *Table) Advance() (hasChanged bool, err error) {
 	switch {
 	case t.Done():
 		return false, nil
+	case t.inquiry.remaining() > 0:
+		return t.inquire()
 	case t.current != nil:
 	case len(t.Rows) < len(t.trials):
 		t.current, err = t.start(len(t.Rows), timing{})
@@ -200,6 +205,7 @@ func (t *Table) addOriginal(r *replay) {
 	t.Rows, t.evidence = append(t.Rows, row), append(t.evidence, nil)
 	if t.advises {
 		t.addRemedies(r)
+		t.inquiry = newInquiry(r)
 	}
 }
 
