@@ -80,6 +80,14 @@ func TestARowOfALongRunShowsItsProgress(t *testing.T) {
 	pagetest.Expect(t, "the moment", p.Moment(), "120000 of 120000, paused")
 }
 
+func TestTheOverviewOfARowCoversAReplayThatWentOnForLonger(t *testing.T) {
+	p, _ := opened(t, "for 4s\n"+deafFollower)
+	p.Acted(p.Timeline.ShowWholeRun)
+	p.WhatIf.Open = true
+	p.Acted(func() { p.PlayRow(result.Row{Script: "for 6s\n" + deafFollower, End: 7 * consensus.Second}) })
+	pagetest.Expect(t, "the moment", p.Moment(), "6000 of 6000, paused")
+}
+
 func TestARowDropsTheCaptionsOfABuiltInScenario(t *testing.T) {
 	p := atEndOf(t, "kafka-minimum-one")
 	p.Acted(askWhatIf(p).Rows[1].Play)

@@ -164,7 +164,8 @@ func (r *Replay) PlayRow(side int, row result.Row) {
 	// In tabs, the room has to play a run before anybody can look at it.
 	if w.Traits().CanSimulate && (w.Timeline.ShowsOverview() || w.Player.Sides[side].IsLong()) {
 		restoreView := r.saveView()
-		r.open(scripts, player.Goal{Frontier: w.RunEnd()}, func() {
+		end := max(w.RunEnd(), lengthOf(row.Script)) // a row may tell of what happens after the run's end
+		r.open(scripts, player.Goal{Frontier: end}, func() {
 			r.current = &replayState{side: side, outcomeAnnounced: true, onShown: func() {
 				restoreView()
 				offerUndo()
@@ -189,11 +190,8 @@ func (r *Replay) PlayRow(side int, row result.Row) {
 // scriptOf returns the script of a row, without the length that the table was asked to cover. The title and the captions
 // of a built-in scenario are left out too, because they tell of the failure.
 func (r *Replay) scriptOf(side int, row result.Row) string {
-	var length consensus.Duration
-	scenario.Edit(r.ws.Player.Sides[side].Script, func(own *scenario.Script) { length = own.Duration })
-
 	return scenario.Edit(row.Script, func(s *scenario.Script) {
-		s.Duration = length
+		s.Duration = lengthOf(r.ws.Player.Sides[side].Script)
 		if o := r.ws.Share.Origin(); o != nil && o.Scenario() != "" {
 			s.Markers = nil
 			if s.Title == o.Title {
@@ -201,6 +199,12 @@ func (r *Replay) scriptOf(side int, row result.Row) string {
 			}
 		}
 	})
+}
+
+// lengthOf returns the time of a script's line "for", or 0.
+func lengthOf(script string) (length consensus.Duration) {
+	scenario.Edit(script, func(s *scenario.Script) { length = s.Duration })
+	return length
 }
 
 // saveView returns a function that shows the present moment and time range in another run. It computes what that run lacks.
