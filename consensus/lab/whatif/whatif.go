@@ -24,6 +24,7 @@
 //	needed.go   which faults an outage needed
 //	suspect.go  the faults of a run, and their names
 //	price.go    what works worse than before
+//	script.go   the script of a row, and its lines to paste
 //	timing.go   the variations of a run, which tell a cure from luck
 //	shortened.go the remark on Parley's shortened timeouts
 package whatif
