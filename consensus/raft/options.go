@@ -49,7 +49,7 @@ const inflightMax = 16
 
 var optionTable = [optCount]spec.OptionInfo{
 	optElectionMin: {
-		Name: "election-timeout-min", Label: "Minimum election timeout", Unit: "ms",
+		Name: "election-timeout-min", Label: "Minimum election timeout", Unit: "ms", ImpliedUnit: "ms",
 		Scenario: "raft-first-election",
 		Default:  150 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A node starts an election after hearing nothing from a leader for at least this long. Set it well above the round-trip time (section 5.6).",
@@ -57,7 +57,7 @@ var optionTable = [optCount]spec.OptionInfo{
 		Tradeoff: "A shorter timeout replaces a dead leader sooner, but also replaces one that is merely slow.",
 	},
 	optElectionMax: {
-		Name: "election-timeout-max", Label: "Maximum election timeout", Unit: "ms",
+		Name: "election-timeout-max", Label: "Maximum election timeout", Unit: "ms", ImpliedUnit: "ms",
 		Scenario: "raft-split-vote",
 		Default:  300 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "Each election timeout is chosen at random between the minimum and this value. A wider range means fewer split votes (section 9.3).",
@@ -65,7 +65,7 @@ var optionTable = [optCount]spec.OptionInfo{
 		Tradeoff: "A longer timeout means fewer split votes, but elections start later.",
 	},
 	optHeartbeat: {
-		Name: "heartbeat", Label: "Heartbeat interval", Unit: "ms",
+		Name: "heartbeat", Label: "Heartbeat interval", Unit: "ms", ImpliedUnit: "ms",
 		Default: 50 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A leader sends heartbeats at this interval. Set it well below the election timeout.",
 		Group:       groupElections, Source: paper + "section 5.2",

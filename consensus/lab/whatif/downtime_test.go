@@ -32,11 +32,11 @@ var reportedOutages = map[string]struct {
 		"Nothing goes wrong",
 	},
 	"timeouts-below-the-latency": {
-		[]string{"No service for 12 s, from 2.0 s to the end", "option heartbeat 200ms | Prevents it | Wait before each election: 600ms", "PreVote: on | Keeps this leader"},
+		[]string{"No service for 12 s, from 2.0 s to the end", "option heartbeat 200 | Prevents it | Wait before each election: 600ms", "PreVote: on | Keeps this leader"},
 		"A write waits",
 	},
 	"dead-servers-stay-members":       {[]string{"No service for 8 s, from 6.0 s", "only 2 of 4 voters running (N1, N4, but not N2, N3)"}, "Prevents it"},
-	"proposers-contend":               {[]string{"No service for 8 s, from 2.0 s to the end", "option back-off-min 50ms | Prevents it"}, "Nothing in this run"},
+	"proposers-contend":               {[]string{"No service for 8 s, from 2.0 s to the end", "option back-off-min 1s | Prevents it"}, "Nothing in this run"},
 	"a-rolling-restart-does-not-wait": {[]string{"No service for 3.4 s in all: 1.8 s from 6.1 s, then 1.5 s from 10.2 s"}, "Nothing goes wrong"},
 	"the-last-in-sync-broker-dies": {
 		[]string{"No service for 12 s", "eligible leader replicas | Shortens it from 12 s to 3.6 s", "enable: on | Shortens it from 12 s to 3.6 s, but confirmed writes can be lost"}, "A write waits",
@@ -67,7 +67,7 @@ func TestAnOutageThatTheScriptCutsOff(t *testing.T) {
 }
 
 func TestAnOutageThatGoesOnIsNotCured(t *testing.T) {
-	checkAdvice(t, reported(t, "an-outage-that-is-not-over"), []string{"back-off-min 50ms | No write was served"}, "Prevents it")
+	checkAdvice(t, reported(t, "an-outage-that-is-not-over"), []string{"back-off-min 250ms | No write was served"}, "Prevents it")
 
 	// The longer timeout keeps the leader whose disk takes a second.
 	s := parse(reported(t, "a-leader-with-a-slow-disk-stays"))
@@ -95,12 +95,6 @@ func TestAStalledLeaderGetsTheOptionThatFreesIt(t *testing.T) {
 
 func TestSlowResponsesAreNoOutage(t *testing.T) {
 	checkAdvice(t, "preset etcd\npace 2/s\nfor 20s\nat 5s latency 200ms", []string{"Your run | Nothing goes wrong"}, "No service")
-}
-
-func TestARaisedTimeoutIsTriedAtItsDefault(t *testing.T) {
-	const script = "nodes 3\nclients 4\npace 20/s\noption election-timeout-min 3s\noption election-timeout-max 6s\nfor 15s\n" +
-		"at 10ms timeout n1\nat 2s crash n1"
-	checkAdvice(t, script, []string{"option election-timeout-max 300ms | Shortens it from 4.2 s to 0.6 s", "after 150ms instead of 3s"}, "Prevents")
 }
 
 func TestDowntimeThatIsNoOutage(t *testing.T) {

@@ -14,7 +14,7 @@
 //
 //	change.go   the changes of rules and options, and how one is applied
 //	trial.go    which further changes are tried after a stall or an outage
-//	margin.go   timeouts and sizes, which are raised in steps or lowered
+//	margin.go   timeouts and sizes, which move in steps from the script's values
 //	replay.go   one replay, and when it has settled
 //	action.go   how an action carries over to a run that has diverged
 //	outcome.go  what went wrong
@@ -86,7 +86,7 @@ func Advise(s scenario.Script) (*Table, error) {
 		return nil, err
 	}
 	t.advises = true
-	return t, t.addChanges(slices.Concat(ruleChanges(&s, t.protocol), optionChanges(&s, t.protocol, spec.TroubleSafety)))
+	return t, t.addChanges(ruleChanges(&s, t.protocol))
 }
 
 func (t *Table) addChanges(changes []Change) error {
@@ -190,7 +190,7 @@ func (t *Table) start(row int, timing timing) (*replay, error) {
 	}
 	if t.original == nil {
 		t.original = r
-		r.targets, r.lowered = make([]target, len(t.script.Actions)), t.loweredTimeouts()
+		r.targets = make([]target, len(t.script.Actions))
 	}
 	r.original = t.original
 	if r.firstIntervention < 0 {
@@ -237,10 +237,10 @@ func (t *Table) record(row int, replayed timing, end *ending) (hasChanged bool, 
 	switch {
 	case replayed.number > 0:
 		t.unconfirmed = t.unconfirmed[1:]
-		t.raiseUnlessCured(row)
+		t.moveOn(row)
 		return true, nil
 	case isFinal:
-		t.raiseUnlessCured(row)
+		t.moveOn(row)
 	case replayed.prolongation == 0 && e.needsProlonged():
 		t.current, err = t.startPair(row, timing{prolongation: max(prolongationMin, expiries*longestRaised)})
 		return true, err
@@ -249,11 +249,4 @@ func (t *Table) record(row int, replayed timing, end *ending) (hasChanged bool, 
 	}
 	t.dropNeedlessPair()
 	return true, nil
-}
-
-// raiseUnlessCured tries the next step of a margin whose row is final.
-func (t *Table) raiseUnlessCured(row int) {
-	if effect := t.Rows[row].Effect; !effect.Helps() && effect != result.Unknown {
-		t.raise(t.trials[row].margin, t.trials[row].steps+1)
-	}
 }

@@ -11,6 +11,7 @@ import (
 func Algorithm() spec.Algorithm {
 	return spec.Algorithm{
 		Margins:  margins,
+		Prices:   prices,
 		Protocol: &protocol, New: newNode, Describe: describe,
 		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
 		EncodeDisk: func(spec.Disk) ([]byte, error) {
@@ -125,6 +126,7 @@ var optionTable = [...]spec.OptionInfo{
 	},
 	optHintedHandoff: {
 		Name: "hinted-handoff", Label: "Hinted handoff", Unit: "on", Max: 1, Purpose: spec.PurposePersistence,
+		Aliases:     []spec.Choice{{Name: "true", Value: 1}, {Name: "false"}},
 		Description: "A coordinator keeps the writes that a replica has missed, and delivers them later. Without this, only requests update a stale replica.",
 	},
 	optHintInterval: {
@@ -259,4 +261,9 @@ var timerTable = []spec.TimerInfo{
 
 var margins = []spec.Margin{
 	{Options: []string{"request-timeout", "retry"}, Price: "Time until a request without a quorum fails"},
+}
+
+var prices = map[string]string{
+	"write-level": "A confirmed write may be on fewer replicas",
+	"read-level":  "A read asks fewer replicas",
 }

@@ -63,8 +63,8 @@ func ParseOption(run *view.Run, i int, text string, current int64) (int64, error
 	o := &run.Protocol.Options[i]
 	text = valueNormalizer.Replace(text)
 
-	// A number from a real system's configuration, such as replica.lag.time.max.ms, keeps the meaning that it has there.
-	if o.Unit == "ms" && o.ImpliedUnit == "" {
+	// In a field with the name of a real setting, such as replica.lag.time.max.ms, a number keeps the meaning that it has there.
+	if o.Unit == "ms" && (o.ImpliedUnit == "" || o.Label != o.Name) {
 		text = withShownUnit(text, current)
 	}
 	v, err := scenario.ParseOption(o, text)
