@@ -115,7 +115,7 @@ func TestOptionsHaveTheirOwnUnitsAndSpellings(t *testing.T) {
 		{"zab", "init-limit", "20s", "20s"},
 		{"zab", "sync-limit", "5", fmt.Sprintf(needsUnit, "5")}, // ZooKeeper counts ticks, which this engine lacks
 		{"primary-backup", "failover-timeout", "200", fmt.Sprintf(needsUnit, "200")},
-		{"raft", "heartbeat", "50000000", fmt.Sprintf(needsUnit, "50000000")},
+		{"multipaxos", "heartbeat", "50000000", fmt.Sprintf(needsUnit, "50000000")},
 		{"raft", "pre-vote", "quorum", `pre-vote must be on or off, not "quorum"`},
 		{"raft", "max-entries", "all", `max-entries must be 1 to 1024, not "all"`},
 		{"raft", "max-entries", "on", `max-entries must be 1 to 1024, not "on"`},

@@ -42,7 +42,7 @@ func TestWhatIfFitsTheTerminal(t *testing.T) {
 		if !slices.Equal(wordsOf(text), wordsOf(formatWhatIf(table, 1000))) {
 			t.Errorf("a word is broken or missing:\n%s", text)
 		}
-		for _, line := range []string{"# delete: off kafka.eligible-replicas", "option unclean.leader.election.enable on"} {
+		for _, line := range []string{"# delete: off kafka.eligible-replicas", "option unclean.leader.election.enable true"} {
 			if !strings.Contains(text, "\n    "+line+"\n") {
 				t.Errorf("%q does not stand alone:\n%s", line, text)
 			}
