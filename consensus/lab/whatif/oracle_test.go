@@ -18,16 +18,22 @@ import (
 	"parley/internal/tier"
 )
 
+// scaledTimeouts returns the lines that set an algorithm's main timeouts to a multiple of their defaults.
+func scaledTimeouts(p *spec.Protocol, factor float64) (text string) {
+	margins := must(catalog.Algorithm(p.Name)).Margins
+	for _, name := range margins[len(margins)-1].Options {
+		o := &p.Options[p.OptionIndex(name)]
+		value := min(max(int64(float64(o.Default/1e6)*factor)*1e6, o.Min), o.Max)
+		text += "option " + name + " " + scenario.FormatOption(o, value) + "\n"
+	}
+	return text
+}
+
 // troubledScript returns a run under load with one or two faults, and perhaps with a timeout that is far from its default.
 func troubledScript(p *spec.Protocol, random *rand.Rand) string {
 	text := fmt.Sprintf("engine %s\nclients 3\nseed %d\npace 10/s\nfor 8s\n", p.Name, 1+random.IntN(1000))
-	if margins := must(catalog.Algorithm(p.Name)).Margins; random.IntN(2) == 0 {
-		factor := []float64{.1, .3, 6}[random.IntN(3)]
-		for _, name := range margins[len(margins)-1].Options {
-			o := &p.Options[p.OptionIndex(name)]
-			value := min(max(int64(float64(o.Default/1e6)*factor)*1e6, o.Min), o.Max)
-			text += "option " + name + " " + scenario.FormatOption(o, value) + "\n"
-		}
+	if random.IntN(2) == 0 {
+		text += scaledTimeouts(p, []float64{.1, .3, 6}[random.IntN(3)])
 	}
 
 	count := parse(text).Setup.Nodes
@@ -65,52 +71,138 @@ func paste(script string, lines []string) string {
 	return strings.Join(slices.Concat(kept[:1], lines, kept[1:]), "\n")
 }
 
-// silences runs a script under load, and returns the long times from a request to the next response of anybody. It looks only
-// at those from the first fault on, and shares no code with the meter.
-func silences(script string, end consensus.Time) (total consensus.Duration, lastFrom consensus.Time) {
+// incidentScript returns a run with some settings, and with a fault of the leader that lasts for some seconds.
+func incidentScript(p *spec.Protocol, settings string, seconds int, random *rand.Rand) string {
+	text := fmt.Sprintf("engine %s\n%sclients 3\nseed %d\nlatency 1ms jitter 1ms\n", p.Name, settings, 1+random.IntN(1000))
+	const from = 15 // after the first election
+	to := from + seconds
+
+	// A fault that spares the leader rarely causes an outage.
+	table := withFirstRow(must(New(parse(text+fmt.Sprintf("for %ds", from)), nil)))
+	count := table.script.Setup.Nodes
+	node := consensus.NodeID(1 + random.IntN(count))
+	if leaders := table.original.checks.Cluster.Leaders().Members(); len(leaders) > 0 {
+		node = leaders[0]
+	}
+
+	text += fmt.Sprintf("for %ds\n", to+10)
+	switch random.IntN(3) {
+	case 0:
+		return text + fmt.Sprintf("at %ds crash n%d\nat %ds restart n%d\n", from, node, to, node)
+	case 1:
+		return text + fmt.Sprintf("at %ds pause n%d %ds\n", from, node, seconds)
+	}
+	for _, other := range consensus.FirstNodes(count).Minus(consensus.SetOf(node)).Members() {
+		text += fmt.Sprintf("at %ds cut n%d > n%d\n", from, other, node)
+	}
+	return text + fmt.Sprintf("at %ds heal all\n", to)
+}
+
+// silence sums up the long times from a request to the next response.
+type silence struct {
+	total, longest consensus.Duration
+	lastFrom       consensus.Time
+}
+
+// silences runs a script under load, and returns the silences from its first fault on: those that any response ends, and those
+// that only a served write ends. Outages lie between the two. It shares no code with the meter.
+func silences(script string, end consensus.Time) (ofAll, ofWrites silence) {
 	s := parse(script)
 	w := play(s, end)
 	_, events := w.Drain()
+	first := s.Actions[0].At
 
-	latency, since := consensus.Duration(s.Setup.Parameters[scenario.Latency]), consensus.Time(-1)
-	isOpen := map[consensus.NodeID]bool{}
-	note := func(t consensus.Time) {
-		from := max(since, s.Actions[0].At)
-		if since >= 0 && t-from >= max(500*consensus.Millisecond, 10*(latency+consensus.Duration(s.Setup.Parameters[scenario.Jitter]))) {
-			total, lastFrom = total+t-from, from
+	latency := s.Setup.Parameters[scenario.Latency]
+	note := func(sum *silence, from, to consensus.Time, least consensus.Duration) {
+		if from >= 0 && to-from >= max(least, 500*consensus.Millisecond) {
+			*sum = silence{sum.total + to - from, max(sum.longest, to-from), from}
 		}
 	}
+	slow := func() consensus.Duration { return 10 * consensus.Duration(latency+s.Setup.Parameters[scenario.Jitter]) }
+
+	since, lastWrite := consensus.Time(-1), consensus.Time(0)
+	writes := map[consensus.NodeID]bool{} // for each client that waits: whether it does so for a write
 	for _, e := range events {
 		switch {
 		case e.Kind == trace.Parameter && scenario.Parameter(e.Setting()) == scenario.Latency:
-			latency = max(latency, consensus.Duration(e.Value()))
+			latency = max(latency, e.Value())
+		case !e.Node.IsClient() || e.Peer == consensus.Service:
 		case e.Kind == trace.Invoke:
-			if isOpen[e.Node] = true; since < 0 {
-				since = e.T
+			if writes[e.Node] = !w.Machine().IsRead(w.Text(e.TextID())); since < 0 {
+				since = max(e.T, first)
 			}
 		case e.Kind == trace.GiveUp:
-			delete(isOpen, e.Node)
+			delete(writes, e.Node)
 		case e.Kind == trace.Response:
-			note(e.T)
-			delete(isOpen, e.Node)
-			if len(isOpen) > 0 {
-				since = e.T
+			note(&ofAll, since, e.T, slow())
+			if writes[e.Node] {
+				note(&ofWrites, lastWrite, e.T, 0)
+				lastWrite = e.T
+			}
+			if delete(writes, e.Node); len(writes) > 0 {
+				since = max(e.T, first)
 			} else {
 				since = -1
 			}
 		}
 	}
-	note(end)
-	return total, lastFrom
+
+	note(&ofAll, since, end, slow())
+	note(&ofWrites, lastWrite, end, 0)
+	return ofAll, ofWrites
+}
+
+// checkWords pastes the lines of a row that leaves no outage, or a shorter one, into its script, and measures the result.
+func checkWords(t *testing.T, script string, row *result.Row, lines []string) {
+	t.Helper()
+	s, pasted := parse(script), paste(script, lines)
+	p, changed := must(catalog.Algorithm(s.Setup.Engine)).Protocol, parse(pasted).Setup
+
+	longer, isLowered := 25*consensus.Second, changed.Parameters[scenario.Patience] < s.Setup.Parameters[scenario.Patience]
+	for _, o := range p.Options {
+		now, before := changed.OptionValue(p, o.Name), s.Setup.OptionValue(p, o.Name)
+		if o.Unit == "ms" && now > before {
+			longer = max(longer, 4*consensus.Duration(now))
+		}
+		isLowered = isLowered || o.Unit == "ms" && now < before
+	}
+
+	// Shorter timeouts leave an outage that may recur, so their figures hold only for the time that the row names.
+	end := s.End() + longer
+	if isLowered && row.Gain.After > 0 && !strings.Contains(strings.Join(row.Remarks, ""), "goes on for") {
+		end = s.End()
+	}
+	size := func(s silence) consensus.Duration {
+		if row.Gain.IsOfLongest {
+			return s.longest
+		}
+		return s.total
+	}
+
+	least, most := silences(pasted, end)
+	gain := row.Gain
+	isTrue := size(least) <= gain.After+gain.After/10 && (gain.IsUpperBound || gain.After <= size(most)) && (isLowered || least.lastFrom <= s.End())
+	if gain.After > 0 {
+		_, before := silences(script, end)
+		isTrue = isTrue && gain.Before <= size(before) && gain.After < gain.Before
+	}
+	if !isTrue {
+		t.Errorf("%s says %s, but leaves from %+v to %+v in\n%s", lines, phrase.English(fmt.Sprint(row.Cells()[0])), least, most, script)
+	}
 }
 
 func TestExtendedNoCureForAnOutageIsFalse(t *testing.T) {
 	tier.Extended.Require(t)
-	const scriptsPerAlgorithm, longer = 17, 25 * consensus.Second
+	const (
+		troubledScripts, scriptsPerPreset = 7, 2
+		slowScriptsMax, slowEventsMax     = 18, 200_000 // with long timeouts; an algorithm that is cheap to run gets more
+		curesMin                          = 60
+	)
+
 	var cures atomic.Int32
 	t.Cleanup(func() {
-		if cures.Load() < 5 {
-			t.Errorf("only %d cures were checked", cures.Load())
+		if t.Logf("%d cures were checked", cures.Load()); cures.Load() < curesMin {
+			t.Errorf("want at least %d", curesMin)
 		}
 	})
 
@@ -118,28 +210,43 @@ func TestExtendedNoCureForAnOutageIsFalse(t *testing.T) {
 		t.Run(p.Name, func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(uint64(i), 0))
-			for range scriptsPerAlgorithm {
-				script := troubledScript(p, random)
-				table := must(Advise(parse(script)))
-				if withFirstRow(table).original.concern() == guarantees {
-					continue
-				}
+			check := func(script string) (events int) {
+				table := withFirstRow(must(Advise(parse(script))))
+				cures.Add(checkCures(t, script, table))
+				return table.original.world.EventCount()
+			}
 
-				end := table.script.End()
-				for k, row := range complete(table) {
-					if row.Effect != result.Prevents || row.Warning != "" {
-						continue
-					}
-					cures.Add(1)
-					before, _ := silences(script, end+longer)
-					after, lastFrom := silences(paste(script, table.Lines(k)), end+longer)
-					if lastFrom > end || 2*after > before {
-						t.Errorf("%s leaves %v of %v, last from %v, in\n%s", phrase.English(row.Label), after, before, lastFrom, script)
-					}
+			for range troubledScripts {
+				check(troubledScript(p, random))
+			}
+			for _, preset := range slices.Repeat(p.Presets, scriptsPerPreset) {
+				if preset.IsReal {
+					check(incidentScript(p, "preset "+preset.Name+"\npace 3/s\n", 120, random))
 				}
+			}
+			for count, events := 0, 0; count < slowScriptsMax && events < slowEventsMax; count++ {
+				events += check(incidentScript(p, scaledTimeouts(p, 40)+"pace 3/s\n", 24, random))
 			}
 		})
 	}
+}
+
+// checkCures completes the table of a script that has lost service, checks each row that helps, and returns their number.
+func checkCures(t *testing.T, script string, table *Table) (count int32) {
+	t.Helper()
+	if c := table.original.concern(); c != downtime && c != stalled {
+		return 0
+	}
+
+	// The words must hold for the script itself. With one other timing, more rows get to make a claim, and sooner.
+	table.Rows[0].Timings = 1
+	for k, row := range complete(table) {
+		if row.Effect == result.Prevents && (row.Gain.After > 0 || judge(table.evidence[k]).warning == "") {
+			count++
+			checkWords(t, script, &row, table.Lines(k))
+		}
+	}
+	return count
 }
 
 func withFirstRow(table *Table) *Table {
