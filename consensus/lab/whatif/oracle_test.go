@@ -139,7 +139,8 @@ func silences(script string, end consensus.Time) (ofAll, ofWrites silence) {
 				note(&ofWrites, lastWrite, e.T, 0)
 				lastWrite = e.T
 			}
-			if delete(writes, e.Node); len(writes) > 0 {
+			delete(writes, e.Node)
+			if len(writes) > 0 {
 				since = max(e.T, first)
 			} else {
 				since = -1
@@ -201,7 +202,8 @@ func TestExtendedNoCureForAnOutageIsFalse(t *testing.T) {
 
 	var cures atomic.Int32
 	t.Cleanup(func() {
-		if t.Logf("%d cures were checked", cures.Load()); cures.Load() < curesMin {
+		t.Logf("%d cures were checked", cures.Load())
+		if cures.Load() < curesMin {
 			t.Errorf("want at least %d", curesMin)
 		}
 	})
