@@ -69,3 +69,13 @@ func TestContradictoryLogsAreRefusedButTheirLinkOpens(t *testing.T) {
 	}
 	parley("", "run", "-format", "link", link).mustMatch(t, statusOK)
 }
+
+func TestOverriddenOptionIsAWarningInEveryFormat(t *testing.T) {
+	const script = "option pre-vote on\noption heartbeat 40ms\noption pre-vote off\noption heartbeat 40ms\nfor 10ms\n"
+	const want = `warning: standard input:1: "option pre-vote on": this line has no effect, because line 3 sets the same option` + "\n"
+	for _, format := range runFormats {
+		if got := parley(script, "run", "-format", format, "-"); got.status != statusOK || got.stderr != want {
+			t.Errorf("%s: status %d, standard error %q", format, got.status, got.stderr)
+		}
+	}
+}

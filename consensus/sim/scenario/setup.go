@@ -79,6 +79,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		o.Value, o.Verbatim, err = s.nextOptionValue(o.Name)
 
 		// As in a configuration file, the last line for an option counts. So a line of the what-if table can be pasted.
+		p.noteOverride(o)
 		setup.Options = append(slices.DeleteFunc(setup.Options, func(earlier Option) bool { return earlier.Name == o.Name }), o)
 		delete(p.settingLines, "option "+o.Name)
 
@@ -91,6 +92,14 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	}
 
 	return cmp.Or(p.recordSetting(word), err, s.expectEnd())
+}
+
+// noteOverride records a warning if the current line gives an option another value than an earlier line did.
+func (p *parser) noteOverride(o Option) {
+	if earlier, isSet := p.settingLines["option "+o.Name]; isSet && !slices.Contains(p.script.Setup.Options, o) {
+		why := phrase.Format("this line has no effect, because line {1} sets the same option", p.lineNumber)
+		p.overridden = append(p.overridden, &Error{Line: earlier.number, Text: earlier.text, Why: why})
+	}
 }
 
 // parseEngine reads the rest of an "engine" line: the name, the file of a plugin, and optional epochs.

@@ -125,6 +125,15 @@ func ActionLines(text string, catalog Catalog) []int {
 	return p.actionLines
 }
 
+// OverriddenLines returns a warning for each option line that a later one overrides. It returns nil if the text is not a valid script.
+func OverriddenLines(text string, catalog Catalog) []*Error {
+	p := parser{catalog: &catalog}
+	if p.parseLines(text) != nil {
+		return nil
+	}
+	return p.overridden
+}
+
 // parseLines reads a whole script into p.script.
 func (p *parser) parseLines(text string) error {
 	p.script.Setup = Defaults()
@@ -194,6 +203,7 @@ type parser struct {
 	logLines      []logLine
 	logs          []initialLog   // of the log lines that have been parsed
 	actionLines   []int          // the line number of each action
+	overridden    []*Error       // see OverriddenLines
 	hosts         []string       // of the line "hosts", even before it is reached
 	preset        string         // the name in the preset line, if there is one
 	lastAddedNode int            // the highest node that an Add has created; 0: none

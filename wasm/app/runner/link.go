@@ -135,7 +135,8 @@ func checkScript(f frame.CheckScript) (checked frame.ScriptChecked) {
 // warningsMax is the largest number of warnings about one script.
 const warningsMax = 20
 
-// warnOfSkipped returns a phrase for each of the first actions of a script that cannot happen. text is its source.
+// warnOfSkipped returns a phrase for each of the first lines of a script that have no effect: options that are overridden,
+// and actions that cannot happen. text is its source.
 func warnOfSkipped(script *scenario.Script, text string) (warnings []string, err error) {
 	config, err := catalog.Config(script.Setup)
 	if err != nil {
@@ -143,7 +144,8 @@ func warnOfSkipped(script *scenario.Script, text string) (warnings []string, err
 	}
 
 	skipped, err := rerun.FindSkipped(script, config, scenario.ActionLines(text, catalog.Known()), VerifyEventsMax)
-	for _, s := range skipped[:min(len(skipped), warningsMax)] {
+	lines := append(scenario.OverriddenLines(text, catalog.Known()), skipped...)
+	for _, s := range lines[:min(len(lines), warningsMax)] {
 		warnings = append(warnings, s.Phrase())
 	}
 	return warnings, err

@@ -38,6 +38,13 @@ func TestScriptTypos(t *testing.T) {
 	}
 }
 
+func TestEditorWarnsOfAnOverriddenOption(t *testing.T) {
+	checked := checkScript(frame.CheckScript{Text: "option pre-vote on\noption pre-vote off\nfor 10ms\n", ListsSkipped: true})
+	if got := phrase.English(strings.Join(checked.Warnings, "")); !strings.HasPrefix(got, "line 1") || !strings.Contains(got, "because line 2") {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestCommandsMustParse(t *testing.T) {
 	for _, c := range []struct{ setup, command, want string }{
 		{"machine kv", "put x 1", "use one of these: set KEY VALUE, get KEY"},
