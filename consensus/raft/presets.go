@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"strconv"
+
 	"parley/consensus"
 	"parley/consensus/spec"
 )
@@ -48,4 +50,39 @@ var presets = []spec.Preset{
 			{Option: "snapshot-keeps", Value: 10_240, Source: "Config.TrailingLogs: 10240"},
 		},
 	},
+}
+
+var realSystems = []spec.RealSystem{
+	{
+		Preset: "etcd", Name: "etcd", Settings: etcdFlags,
+		Fixed: []string{"check-quorum", "leader-stickiness", "parallel-write", "heartbeats-wait", "heartbeat-thread", "max-entries", "max-bytes", "inflight"},
+	},
+	{
+		Preset: "hashicorp", Name: "hashicorp/raft", Settings: hashicorpConfig,
+		Fixed: []string{"check-quorum", "leader-stickiness", "parallel-write", "heartbeats-wait", "heartbeat-thread"},
+	},
+}
+
+func etcdFlags(value func(string) int64) []string {
+	return []string{
+		"--election-timeout=" + strconv.FormatInt(value("election-timeout-min")/ms, 10),
+		"--heartbeat-interval=" + strconv.FormatInt(value("heartbeat")/ms, 10),
+		"--pre-vote=" + strconv.FormatBool(value("pre-vote") != 0),
+		"--snapshot-catchup-entries=" + strconv.FormatInt(value("snapshot-keeps"), 10),
+	}
+}
+
+// hashicorpConfig keeps the proportions of the library's three timeouts. It refuses a lease above HeartbeatTimeout, and an
+// ElectionTimeout below it.
+func hashicorpConfig(value func(string) int64) []string {
+	timeout := value("election-timeout-min") / ms
+	return []string{
+		"HeartbeatTimeout=" + strconv.FormatInt(timeout, 10) + "ms",
+		"ElectionTimeout=" + strconv.FormatInt(timeout, 10) + "ms",
+		"LeaderLeaseTimeout=" + strconv.FormatInt(timeout/2, 10) + "ms",
+		"PreVoteDisabled=" + strconv.FormatBool(value("pre-vote") == 0),
+		"MaxAppendEntries=" + strconv.FormatInt(value("max-entries"), 10),
+		"MaxRPCsInFlight=" + strconv.FormatInt(value("inflight"), 10),
+		"TrailingLogs=" + strconv.FormatInt(value("snapshot-keeps"), 10),
+	}
 }

@@ -25,6 +25,7 @@
 //	suspect.go  the faults of a run, and their names
 //	price.go    what works worse than before
 //	script.go   the script of a row, and its lines to paste
+//	real.go     how to make a change in the real system
 //	timing.go   the variations of a run, which tell a cure from luck
 //	shortened.go the remark on Parley's shortened timeouts
 package whatif
@@ -51,6 +52,8 @@ type Table struct {
 	advises  bool              // it adds remedies when it knows the harm
 	trials   []trial           // by row
 
+	realSystems []spec.RealSystem
+
 	original, current *replay
 	evidence          []*evidence // by row; nil for the first
 	unconfirmed       []int       // the rows that need more timings
@@ -71,7 +74,8 @@ func New(s scenario.Script, changes []Change) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{script: s, protocol: config.Algorithm.Protocol, margins: config.Algorithm.Margins, prices: config.Algorithm.Prices}
+	a := config.Algorithm
+	t := &Table{script: s, protocol: a.Protocol, margins: a.Margins, prices: a.Prices, realSystems: a.RealSystems}
 	if err := t.addChanges(slices.Concat([]Change{nil}, changes)); err != nil {
 		return nil, err
 	}
@@ -233,6 +237,7 @@ func (t *Table) record(row int, replayed timing, end *ending) (hasChanged bool, 
 		return false, nil
 	}
 	t.Rows[row] = j.row(e.own, tr.prices)
+	t.addRealSettings(&t.Rows[row], tr.change)
 
 	switch {
 	case replayed.number > 0:

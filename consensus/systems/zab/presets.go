@@ -1,6 +1,10 @@
 package zab
 
-import "parley/consensus/spec"
+import (
+	"strconv"
+
+	"parley/consensus/spec"
+)
 
 var presets = []spec.Preset{{
 	Name: "zookeeper", Title: "ZooKeeper defaults", IsReal: true,
@@ -12,3 +16,12 @@ var presets = []spec.Preset{{
 		{Option: "finalize-wait", Value: 200 * ms, Source: "FastLeaderElection.finalizeWait = 200"},
 	},
 }}
+
+var realSystems = []spec.RealSystem{{Preset: "zookeeper", Name: "ZooKeeper", Settings: zooConfig}}
+
+// zooConfig counts the limits in ticks, rounded up. A leader pings twice in a tick.
+func zooConfig(value func(string) int64) []string {
+	tick := 2 * value("heartbeat")
+	ticks := func(option string) string { return strconv.FormatInt((value(option)+tick-1)/tick, 10) }
+	return []string{"tickTime=" + strconv.FormatInt(tick/ms, 10), "syncLimit=" + ticks("sync-limit"), "initLimit=" + ticks("init-limit")}
+}
