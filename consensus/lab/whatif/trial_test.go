@@ -143,3 +143,15 @@ func TestEveryTradeHasAPrice(t *testing.T) {
 		}
 	}
 }
+
+func TestBothLevelsAreNotLoweredIfOneIsEnough(t *testing.T) {
+	table := must(Advise(parse("engine quorum\npreset cassandra-defaults\nnodes 3\noption write-level ALL\nclients 2\npace 2/s\nfor 20s\nat 1s crash n2")))
+	for len(table.Rows) < len(table.trials) {
+		must(table.Advance())
+	}
+
+	tried := triedLines(table)
+	if !slices.Contains(tried, "write-level QUORUM") || slices.Contains(tried, "read-level ONE, write-level QUORUM") {
+		t.Errorf("tried %q", tried)
+	}
+}
