@@ -26,7 +26,7 @@ func TestARowSaysHowToMakeItsChangeInTheRealSystem(t *testing.T) {
 		{"option pre-vote on", quarter, ""},
 	} {
 		row := result.Row{Effect: result.Prevents}
-		withFirstRow(must(Advise(parse(c.script + "\nfor 10ms")))).addRealSettings(&row, c.change)
+		withFirstRow(must(Advise(parse(c.script+"\nfor 10ms")))).addRealSettings(&row, c.change)
 		if got := phrase.English(row.Warning + strings.Join(row.Remarks, "")); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.script, got, c.want)
 		}
