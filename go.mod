@@ -10,8 +10,8 @@ require (
 	github.com/VictoriaMetrics/metrics v1.45.1
 	github.com/andybalholm/brotli v1.4.0
 	github.com/anishathalye/porcupine v1.3.1
-	github.com/chromedp/cdproto v0.162.10
-	github.com/chromedp/chromedp v0.25.2
+	github.com/chromedp/cdproto v0.162.11
+	github.com/chromedp/chromedp v0.25.3
 	github.com/coder/websocket v1.8.17
 	github.com/creack/pty v1.1.25
 	github.com/evanw/esbuild v0.28.2
