@@ -152,8 +152,9 @@ func (r *Room) removeMember(owner, m *member) error {
 	if c := r.secondTab(m); c != nil {
 		r.closeConn(c, frame.CloseRemoved, reasonRemoved)
 	}
-	if m.conn != nil {
-		r.closeConn(m.conn, frame.CloseRemoved, reasonRemoved)
+	if c := m.conn; c != nil { // closeConn would crash their nodes, which only move to the relay
+		r.removeConn(r.now, c, Dropped)
+		r.sendClose(c, frame.CloseRemoved, reasonRemoved)
 	}
 	r.freeSeatsOf(m, owner)
 	r.forgetMember(m)
