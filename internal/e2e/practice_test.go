@@ -97,9 +97,8 @@ func (p *Page) answerProblem(asked problem.Problem, answer problem.Answer) {
 	}
 	if answer == 0 {
 		p.tap("#card-back:enabled") // None of them
-	} else {
-		p.tap("#card-on:enabled")
 	}
+	p.tap("#card-on:enabled")
 }
 
 func (p *Page) tap(selector string) {

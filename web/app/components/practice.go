@@ -32,6 +32,9 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 	card := &c.Card
 	card.BackLabel, _ = pr.Alternative()
 	card.CanGoBack = card.BackLabel != ""
+	if pr.OffersNone() {
+		card.BackPressed = strconv.FormatBool(pr.SelectsNone)
+	}
 
 	switch {
 	case pr.Failure != "":

@@ -64,13 +64,14 @@ const (
 
 // Attempt is the student's work on one problem. It is comparable.
 type Attempt struct {
-	Current  *frame.Solved // nil before the first problem and after the last
-	Case     problem.Case  // in homework, the easiest of its kind
-	Index    int           // its position in the pair or the homework, from 0; an extra problem has that of the one it follows
-	IsExtra  bool
-	Selected problem.Answer
-	Verdict  *problem.Finding // explains the grade; nil until the answer is checked
-	Finding  *problem.Finding // the one being shown: Verdict, or that of an option tapped since
+	Current     *frame.Solved // nil before the first problem and after the last
+	Case        problem.Case  // in homework, the easiest of its kind
+	Index       int           // its position in the pair or the homework, from 0; an extra problem has that of the one it follows
+	IsExtra     bool
+	Selected    problem.Answer
+	SelectsNone bool             // "None of them" is selected, so the empty selection is an answer
+	Verdict     *problem.Finding // explains the grade; nil until the answer is checked
+	Finding     *problem.Finding // the one being shown: Verdict, or that of an option tapped since
 }
 
 // IsWrong reports whether the answer has been checked, and is wrong.
@@ -214,13 +215,13 @@ func (p *Practice) Tap(option int) {
 	case p.Verdict != nil:
 		p.show(&p.Current.Solution.Findings[option])
 	default:
-		p.Selected = p.Current.Problem.Select(p.Selected, option)
+		p.Selected, p.SelectsNone = p.Current.Problem.Select(p.Selected, option), false
 	}
 }
 
 // CanAdvance reports whether there is an answer to check, or a checked one to move on from.
 func (p *Practice) CanAdvance() bool {
-	return p.Verdict != nil || p.Current != nil && p.Current.Problem.IsAnswered(p.Selected)
+	return p.Verdict != nil || p.SelectsNone || p.Current != nil && p.Current.Problem.IsAnswered(p.Selected)
 }
 
 // Advance handles the card's main button. It checks the answer, or moves on to another problem.
@@ -240,15 +241,16 @@ func (p *Practice) Advance() {
 	}
 }
 
+// OffersNone reports whether the card's second button is the answer "None of them". Only homework needs it, because a
+// generated problem always has something to select.
+func (p *Practice) OffersNone() bool { return p.Homework != nil && p.MayBeEmpty() && !p.IsLoading() }
+
 // Alternative returns the label and the action of the card's second button. The label is "" if there is no such button.
 func (p *Practice) Alternative() (label string, do func()) {
 	switch {
 	case p.IsLoading(), p.Failure != "":
-	case p.Homework != nil && p.MayBeEmpty(): // a generated problem always has something to select
-		return texts.Get("practice.none"), func() {
-			p.Selected = 0
-			p.check()
-		}
+	case p.OffersNone():
+		return texts.Get("practice.none"), func() { p.Selected, p.SelectsNone = 0, !p.SelectsNone }
 	case p.Topic.Name == lesson.EndingTopic:
 		if weakest, ok := p.course.Skills.Weakest(); ok {
 			kind := lesson.ProblemKinds[weakest]

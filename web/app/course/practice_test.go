@@ -30,9 +30,8 @@ func answerProblem(p *pagetest.Visitor, isRight bool) {
 	}
 	if answer == 0 {
 		p.Acted(p.PressCardBack)
-	} else {
-		p.Acted(p.PressCardNext)
 	}
+	p.Acted(p.PressCardNext)
 	if pr.Case.Size() == 1 {
 		pagetest.Expect(p.T, "the grade", p.Screen().Card.Grade, grade)
 	}
@@ -128,4 +127,28 @@ func TestUnfinishedHomeworkStartsOver(t *testing.T) {
 			pagetest.Expect(t, "the offer", p.HasButton("start-over"), false)
 		}
 	}
+}
+
+func TestNoneOfThemWaitsForCheck(t *testing.T) {
+	p, _ := openSet(t, pagetest.Storage{}, practice.Generate(problem.Case{Kind: problem.Loss, Level: 1}, 1)[0])
+	pr := p.Course.Practice()
+	pressNone := func() { p.Press("card-back") }
+	tapEntry := func() { pr.Tap(0) }
+	for i, c := range []struct {
+		do       func()
+		pressed  string
+		canCheck bool
+	}{
+		{pressNone, "true", true}, {pressNone, "false", false}, {pressNone, "true", true},
+		{tapEntry, "false", true}, {tapEntry, "false", false}, {tapEntry, "false", true}, {pressNone, "true", true},
+	} {
+		c.do()
+		if card := p.Screen().Card; len(pr.Homework.Answers) > 0 || card.BackPressed != c.pressed || card.CanGoNext != c.canCheck {
+			t.Fatalf("after press %d: answers %v, pressed %q, Check enabled %v", i+1, pr.Homework.Answers, card.BackPressed, card.CanGoNext)
+		}
+	}
+
+	p.Press("card-on")
+	pagetest.Expect(t, "the answers", len(pr.Homework.Answers), 1)
+	pagetest.Expect(t, "the answer", pr.Homework.Answers[0], 0)
 }
