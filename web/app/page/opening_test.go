@@ -116,3 +116,9 @@ func TestChoosingWhatAnOpeningLinkHasChangesNothing(t *testing.T) {
 		pagetest.Expect(t, "the verification after choosing "+name, open(link).Origin().State, "same")
 	}
 }
+
+func TestATypedScriptIsOpenedNotRestored(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 5\n", second/10)
+	p.OpenScript("nodes 3\nfor 2s\n", &player.Goal{Frontier: 2 * second}, nil)
+	pagetest.Expect(t, "the notice", p.Notices(), "Opening the run.")
+}
