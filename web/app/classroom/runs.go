@@ -25,7 +25,7 @@ func (c *Classroom) LoadNextRun(name string) {
 		}
 	default:
 		if name, ok := strings.CutPrefix(name, NextLessonPrefix); ok {
-			c.loadLesson(name, false /* playAtOnce */)
+			c.fetchForRoom(name, func(script string) { loadLesson(r, name, script) })
 		} else if name, ok := strings.CutPrefix(name, NextAlgorithmPrefix); ok {
 			if begin := func() { c.ws.NewRuns.BeginAlgorithm(name) }; !c.ws.DeferChoice(begin, nil) {
 				begin()

@@ -92,3 +92,61 @@ func TestResultsHaveTheTitleOfEachLesson(t *testing.T) {
 	}
 	Expect(t, "the titles", strings.Join(c.Classroom.Class().Titles(), "|"), strings.Join(want, "|"))
 }
+
+func TestASecondPressLoadsTheNextPartOnce(t *testing.T) {
+	c, _ := betweenParts(t)
+	before := c.Classroom.Room().Status.RunNumber
+	c.Classroom.StartNextRun()
+	c.Classroom.StartNextRun()
+	c.browser.Wait(second)
+	Expect(t, "the notices", c.Notices(), "")
+	Expect(t, "the number of the run", c.Classroom.Room().Status.RunNumber, before+1)
+}
+
+func TestTheNextPartCanBeRequestedAgainAfterALostRequest(t *testing.T) {
+	c, _ := betweenParts(t)
+	before := c.Classroom.Room().Status.RunNumber
+	c.loseRequests(func() {
+		c.Classroom.StartNextRun()
+		c.browser.Wait(second)
+	})
+	for range 2 { // the first press only finds that out
+		c.Classroom.StartNextRun()
+		c.browser.Wait(second)
+	}
+	Expect(t, "the number of the run", c.Classroom.Room().Status.RunNumber, before+1)
+}
+
+func TestResultsTellARepeatedQuestionApart(t *testing.T) {
+	c := holdClass(t, beginJourney(t, "raft"), 1, "consistent")
+	c.playToLastStep()
+	c.browser.Wait(second)
+	for range 2 {
+		c.holdNextPart(c.Visitor)
+	}
+
+	asked := map[string]bool{}
+	for _, result := range c.Classroom.Class().Results {
+		asked[result.Question] = true
+	}
+	Expect(t, "the different questions", len(asked), 6)
+	Expect(t, "the fourth is there", asked["What “consistent” means · C3 reads too · Could a single node have given this answer?"], true)
+}
+
+// The results name a repeated question by the title of its step.
+func TestNoLessonRepeatsAQuestionUnderOneTitle(t *testing.T) {
+	all, _ := AllLessons()
+	for name, files := range all {
+		for _, language := range []string{"en", "zh"} {
+			plan, _ := lesson.Parse(name, files, language)
+			asked := map[string]bool{}
+			for _, step := range plan.Steps {
+				heading := step.Text.Title + " · " + step.Text.Question
+				if step.Kind == lesson.Predict && asked[heading] {
+					t.Errorf("%s repeats %q", name, heading)
+				}
+				asked[heading] = true
+			}
+		}
+	}
+}
