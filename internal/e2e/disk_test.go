@@ -77,6 +77,26 @@ func TestExtendedFiguresFromDisk(t *testing.T) {
 	p.Wait(articleHeardCrash)
 }
 
+func TestExtendedALinkWinsOverAFiguresLoop(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	dir := t.TempDir()
+	export := exec.Command(binary(t), "export", "-format", "html", "-dir", dir, "/embed?s=raft-leader-crash&loop=1&until=m5")
+	if out, err := export.CombinedOutput(); err != nil {
+		t.Fatalf("parley export: %v: %s", err, out)
+	}
+
+	p := New(t, &Server{URL: "file://" + dir})
+	p.Go("/raft-leader-crash.html?t=m3")
+	p.WaitFor(`html[data-ready] #play[aria-label="Continue"]`)
+	p.Wait(figureShowsCrash)
+	p.Click("#play")
+	p.WaitFor("#play.i-pause")
+
+	p.Go("/raft-leader-crash.html")
+	p.WaitFor("html[data-ready] #play.i-pause")
+}
+
 // An exported figure whose program is damaged or missing says so, on a host and on a disk, and restarts once it is there.
 func TestExtendedFigureWithoutItsProgram(t *testing.T) {
 	tier.Extended.Require(t)

@@ -58,6 +58,9 @@ func newTransport(w *workspace.Workspace) Transport {
 		c.PlayLabel = texts.Get("time.replay")
 		c.PlayHint = texts.Get("time.replay.says")
 		c.PlayIcon = "i-replay"
+	} else if f, ok := w.Mode.(*figure.Figure); ok && f.WaitsAtCaption() {
+		c.PlayLabel = texts.Get("learn.on")
+		c.PlayHint = texts.Get("time.continue.says")
 	}
 	return c
 }

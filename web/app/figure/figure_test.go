@@ -650,3 +650,13 @@ func TestAFigureThatOpensPausedRestsUntilPlay(t *testing.T) {
 	f.Do("play", "")
 	f.Until("playing on", func() bool { return f.Player.T() > 500*ms })
 }
+
+func TestAFigureAtACaptionOffersToContinue(t *testing.T) {
+	f := pagetest.FrameOf(t, pagetest.LeaderCrash, snippet.Look{Until: "m3"})
+	pagetest.Expect(t, "the button while it plays", f.Screen().Transport.PlayLabel, "Pause")
+	f.PlayTo()
+	pagetest.Expect(t, "the button at a caption", f.Screen().Transport.PlayLabel, "Continue")
+	f.Do("play", "")
+	f.PlayTo()
+	pagetest.Expect(t, "the button at the end", f.Screen().Transport.PlayLabel, "Play")
+}

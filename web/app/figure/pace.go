@@ -225,6 +225,12 @@ func (f *Figure) ContinueFrom(t consensus.Time, playing bool) {
 	p.lastMarker = p.player.LastMarkerBetween(f.startCursor.T, p.player.T())
 }
 
+// WaitsAtCaption reports whether the figure is paused at a caption, and would play on from there instead of starting over.
+func (f *Figure) WaitsAtCaption() bool {
+	end := f.player.Stops.FigureEnd
+	return !f.player.IsPlaying() && f.CaptionMarker() != NoMarker && (end == 0 || f.player.T() != end)
+}
+
 // CaptionMarker returns the marker whose caption is shown, or -1. While the run is paused, that is the marker at the
 // current moment. While it plays, the caption of the last marker stays long enough to be read.
 func (f *Figure) CaptionMarker() int {

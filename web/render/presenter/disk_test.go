@@ -108,6 +108,9 @@ func checkNoDiskLabel(t *testing.T, run *view.Run, eventCount int, id consensus.
 		labels = append(labels, g.Title)
 	}
 	for _, label := range labels {
+		if label == "write lost" || label == "写入丢失" { // the words for a confirmed write that is gone
+			t.Errorf("%v: %v has only crashed during a disk write, but a label says %q", at.T, id, label)
+		}
 		for _, claim := range []string{"on disk", "on your disk", "磁盘上", "你的磁盘"} {
 			if strings.HasPrefix(strings.ToLower(label), claim) {
 				t.Errorf("%v: %v has lost data, but a label says %q", at.T, id, label)

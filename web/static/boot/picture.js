@@ -27,11 +27,12 @@ export function pictureVariant(shape = size) {
 }
 
 // showTransport updates the clock, in milliseconds of the run, and the play button: "play", "pause" or "replay".
-export function showTransport(moment, does) {
+// label is the key of the button's text.
+export function showTransport(moment, does, label = `time.${does}`) {
     const play = document.getElementById("play");
     document.querySelector(".now").textContent = `${Math.floor(moment)}\u202fms`;
     play.className = `main icon play i-${does}`;
-    play.setAttribute("aria-label", sentences[`time.${does}`]);
+    play.setAttribute("aria-label", sentences[label]);
 }
 
 // showPicture puts the picture into the page, unless the visitor wants nothing to move.
