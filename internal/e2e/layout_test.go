@@ -48,7 +48,7 @@ func (p *Page) expectTextReadable(where string) {
 func (p *Page) checkQuestions(language string, names ...string) {
 	count := 0
 	for _, name := range names {
-		plan, _ := lessons.ParseBundle(name, Eval[string](p, `fetch("/learn/`+name+"."+language+`.txt").then(r => r.text())`))
+		plan, files := lessons.ParseBundle(name, Eval[string](p, `fetch("/learn/`+name+"."+language+`.txt").then(r => r.text())`))
 		for i, step := range plan.Steps {
 			if step.Kind != lessons.Predict && step.Kind != lessons.Decide {
 				continue
@@ -67,6 +67,9 @@ func (p *Page) checkQuestions(language string, names ...string) {
 				}
 			}
 			p.expectTextReadable(path)
+			if language == "en" { // a question's text does not change the size of the pictures
+				p.expectLegibleViews(path, step, files)
+			}
 			count++
 		}
 	}

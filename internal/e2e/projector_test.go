@@ -43,7 +43,7 @@ func (s *Server) download(t *testing.T, path string) string {
 	return string(text)
 }
 
-// A bot leads each lesson from question to question, before one projector for each language.
+// A bot leads each lesson from question to question, before one projector for each language, and a small phone.
 func TestExtendedProjectorShowsEveryQuestion(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
@@ -57,6 +57,7 @@ func TestExtendedProjectorShowsEveryQuestion(t *testing.T) {
 		t.Run("from "+group[0].Name, func(t *testing.T) {
 			t.Parallel()
 			h := newHall(t)
+			h.phones = []*Page{join(t, h.server, "/r/"+h.room, "Ben", "watch")}
 			for _, l := range group {
 				h.teach(l.Name)
 			}
@@ -114,7 +115,7 @@ func (h *hall) teach(name string) {
 		h.playUntil(span.Start)
 		h.do(frame.Conduct{Verb: frame.AskQuestion, Value: number})
 		h.look(name+", "+step.ID+", open", `.page:has(.answers button):not(:has([data-state="right"]))`, len(step.Answers))
-		h.lookAtPhones(name + ", " + step.ID)
+		h.lookAtPhones(name+", "+step.ID, step, files)
 
 		h.do(frame.Conduct{Verb: frame.Pause})
 		h.answer(number)

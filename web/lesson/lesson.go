@@ -197,6 +197,25 @@ func (l *Lesson) sharePictures() {
 // LargeLogs gives the logs most of the stage. On a phone they take the place of the cluster.
 const LargeLogs = "large-logs"
 
+// LogsRole returns what the logs are to a step, which decides what a phone shows: "large" if they are [LargeLogs],
+// "subject" if the step points at an entry, "context" otherwise, and "" if they are not shown.
+func LogsRole(areShown, areLarge bool, pointer view.Pointer) string {
+	switch {
+	case areLarge:
+		return "large"
+	case !areShown:
+		return ""
+	case pointer.Entry != 0:
+		return "subject"
+	}
+	return "context"
+}
+
+// LogsRole returns the [LogsRole] for the panels that the step names.
+func (s *Step) LogsRole() string {
+	return LogsRole(slices.Contains(s.VisiblePanels, "logs"), slices.Contains(s.VisiblePanels, LargeLogs), s.Pointer)
+}
+
 // Board replaces the cluster with the picture of a practice problem.
 const Board = "board"
 

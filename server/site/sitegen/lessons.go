@@ -303,6 +303,9 @@ func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage
 		meta += " data-board"
 		changes = append(changes, [2]string{`<div id="app"`, `<div id="app" data-board`})
 	}
+	if role := l.Steps[0].LogsRole(); role != "" && !isTask {
+		changes = append(changes, [2]string{`<div id="app"`, `<div id="app" data-logs="` + role + `"`})
+	}
 	if slices.Contains(l.Steps[0].VisiblePanels, lesson.Options) { // so that the picture stays in place when they appear
 		changes = append(changes, [2]string{`<div class="rings"`, `<div class="rings" data-below-options`})
 	}
