@@ -106,11 +106,11 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 				d.expectActions(red, blue)
 
 				d.press(2, startOver)
-				first.Acted(first.Toggle)
+				first.Acted(first.Playback.Toggle)
 				d.press(1, "Propose red")
 				d.Wait(consensus.Second)
 				d.press(2, "Propose blue")
-				first.Acted(first.Toggle)
+				first.Acted(first.Playback.Toggle)
 				d.awaitChoice(winners[2])
 				d.expectActions(red, "at 0s request c2 via n2: propose 1 blue")
 
@@ -146,8 +146,8 @@ func TestAnActionAfterUndoResumesTabsUnlessTheyWerePaused(t *testing.T) {
 
 	d.press(1, "Undo")
 	d.Wait(consensus.Second)
-	first.Acted(first.Toggle)
-	first.Acted(first.Toggle)
+	first.Acted(first.Playback.Toggle)
+	first.Acted(first.Playback.Toggle)
 	d.press(1, "Propose red")
 	d.Wait(consensus.Second)
 	pagetest.Expect(t, "the state", d.viewOf(1).Screen().Bar.StatusText, "Paused. A request is on its way to N1.")
@@ -156,7 +156,7 @@ func TestAnActionAfterUndoResumesTabsUnlessTheyWerePaused(t *testing.T) {
 func TestAnActionInThePastOfTabsIsNotDelayed(t *testing.T) {
 	d := newDecision(t, 1)
 	first := d.Tabs[0]
-	first.JumpTo(100 * consensus.Millisecond)
+	first.Playback.JumpTo(100 * consensus.Millisecond)
 	first.Acted(func() { first.Actions.CrashOrRestart(2) })
 	pagetest.Contains(t, "the recording", first.Side().Script, "at 100ms crash n2")
 }
@@ -174,7 +174,7 @@ func TestTabsRestAfterADecisionAtAHighSpeed(t *testing.T) {
 	const thirdOfRealTime playback.Speed = 10
 	d := newDecision(t, 1, 2)
 	first := d.Tabs[0]
-	first.Acted(func() { first.SetSpeed(thirdOfRealTime) })
+	first.Acted(func() { first.Playback.SetSpeed(thirdOfRealTime) })
 	d.Wait(10 * consensus.Second)
 	if now := first.Player.T(); now < 2*consensus.Second || now > 5*consensus.Second {
 		t.Errorf("the run is at %s, want about a third of 10 s", first.Moment())

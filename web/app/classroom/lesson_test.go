@@ -156,7 +156,7 @@ func TestAMemberReadsTheStepThatTheRelayShows(t *testing.T) {
 	}
 	pagetest.Expect(t, "the text stays behind the run", strings.HasPrefix(p.Classroom.LessonStatus(), "A value is safe."), false)
 
-	p.JumpTo(0)
+	p.Playback.JumpTo(0)
 	pagetest.Expect(t, "the text in the past", p.Classroom.LessonStatus(), "")
 	r.Say(frame.Opened{Protocol: *p.Side().Run.Protocol, Machine: *p.Side().Run.Machine, Script: p.Side().Script, Setup: p.Side().Run.Setup}, frame.Head{})
 	pagetest.Expect(t, "the text when the run begins again", p.Classroom.LessonStatus(), "")

@@ -101,7 +101,7 @@ func TestUndoInTabsSurvivesTheLossOfEitherCopy(t *testing.T) {
 
 func TestActingInThePastOfTabs(t *testing.T) {
 	_, first, node := inTabs(t)
-	first.JumpTo(consensus.Second / 2)
+	first.Playback.JumpTo(consensus.Second / 2)
 	first.Acted(func() { first.Actions.ToggleOffline(2) }) // several actions
 	pagetest.Expect(t, "the cuts", strings.Count(node.Side().Script, "at 500ms cut"), 4)
 	pagetest.Expect(t, "the later crash stays", strings.Contains(node.ActionsOf(0), "crash"), false)

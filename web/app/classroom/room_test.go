@@ -81,7 +81,7 @@ func TestTheCursorFollowsTheRelay(t *testing.T) {
 	// And when the room stands still, the cursor is where the room is.
 	r.Change(func(room *frame.Room) { room.State = frame.Paused })
 	p.Play(second)
-	if p.Side().Cursor.T != r.Now || !p.IsLive() {
+	if p.Side().Cursor.T != r.Now || !p.Playback.IsLive() {
 		t.Errorf("the room stands at %d, the cursor at %d", r.Now, p.Side().Cursor.T)
 	}
 	for _, f := range p.Engines[0].To {
@@ -102,7 +102,7 @@ func TestLookingBackIsOnesOwn(t *testing.T) {
 	}
 	p.Step(-1)
 	at := p.Side().Cursor
-	if p.IsLive() || len(r.Asked) != 0 || p.Player.IsPlaying() {
+	if p.Playback.IsLive() || len(r.Asked) != 0 || p.Player.IsPlaying() {
 		t.Fatal("stepping back asked the room for something, or did not leave its head")
 	}
 	r.Run(100 * ms)
@@ -141,11 +141,11 @@ func TestLookingBackIsOnesOwn(t *testing.T) {
 	if !p.Player.IsPlaying() || len(r.Asked) != 0 {
 		t.Fatal("it does not play for the viewer alone")
 	}
-	p.SetSpeed(playback.SpeedMax)
-	p.Until("the room", p.IsLive)
-	p.JumpTo(0)
-	p.GoLive()
-	if !p.IsLive() || p.Side().Cursor.T != r.Now {
+	p.Playback.SetSpeed(playback.SpeedMax)
+	p.Until("the room", p.Playback.IsLive)
+	p.Playback.JumpTo(0)
+	p.Playback.GoLive()
+	if !p.Playback.IsLive() || p.Side().Cursor.T != r.Now {
 		t.Errorf("live, the cursor is at %d, the room at %d", p.Side().Cursor.T, r.Now)
 	}
 	// At the head an act is the room's.
@@ -178,7 +178,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	events := p.Side().Run.Len()
 	for name, act := range map[string]func(){
 		"crash": func() { p.Actions.CrashOrRestart(1) }, "heal": p.Actions.Heal, "write": func() { p.Requests.SendWrite(0) }, "line": func() { p.Actions.ActLine("crash n1") },
-		"step": func() { p.Step(1) }, "speed": func() { p.SetSpeed(9) }, "hurry": func() { p.SetSkipQuietTime(false) },
+		"step": func() { p.Step(1) }, "speed": func() { p.Playback.SetSpeed(9) }, "hurry": func() { p.Playback.SetSkipQuietTime(false) },
 	} {
 		p.Player.List = nil
 		p.Acted(act)
@@ -198,10 +198,10 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	}
 	// Pausing is for oneself then.
 	p.Acted(p.TogglePlay)
-	if p.IsLive() || len(r.Asked) != asked {
+	if p.Playback.IsLive() || len(r.Asked) != asked {
 		t.Error("a viewer's pause is not their own")
 	}
-	p.GoLive()
+	p.Playback.GoLive()
 	r.Owns()
 	if a := p.Screen().Acts; !a.CanRequest || !a.CanSplit || a.History.CanUndo() {
 		t.Errorf("when everybody may act the buttons are %+v", a)
@@ -241,7 +241,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		t.Error("the run of the room was kept as one's own")
 	}
 	// Sharing gives a link of the room as far as it has come, and stays.
-	p.JumpTo(second / 2)
+	p.Playback.JumpTo(second / 2)
 	p.Acted(p.ToggleShare)
 	v := p.Screen().Sharing
 	if !v.Share.HasLink || out.Address != "" || len(r.Asked) != 0 {
@@ -396,11 +396,11 @@ func TestWhyMyNodeRefused(t *testing.T) {
 	if v.OwnNodesLabel != "You are N1" || !strings.HasPrefix(v.RefusalText, "last rejection: N1") || v.RefusalHint == "" {
 		t.Fatalf("the strip is %+v", v)
 	}
-	p.Acted(func() { p.JumpToEvent(0, v.RefusalEvent) })
-	if p.IsLive() || p.Side().Run.Event(v.RefusalEvent).Node != 1 {
+	p.Acted(func() { p.Playback.JumpToEvent(0, v.RefusalEvent) })
+	if p.Playback.IsLive() || p.Side().Run.Event(v.RefusalEvent).Node != 1 {
 		t.Error("pressing it does not show the moment")
 	}
-	p.GoLive()
+	p.Playback.GoLive()
 	p.Classroom.InspectOwnNode()
 	if l := p.Screen().Inspector.Lists; len(l) != 1 || !strings.Contains(l[0].Title, "N1") {
 		t.Errorf("its inbox is %+v", l)
@@ -547,7 +547,7 @@ func TestWhatAVisitorKeepsOfARoom(t *testing.T) {
 	r := pagetest.NewRelay()
 	r.Now = 300 * ms
 	p, _ := pagetest.InRoom(t, r)
-	p.JumpTo(200 * ms)
+	p.Playback.JumpTo(200 * ms)
 	p.Classroom.Dialog.Toggle()
 	p.Player.Fail("That was in the room.")
 	p.Classroom.LeaveRoom()
@@ -658,7 +658,7 @@ func TestWhatAnActInThePastOfARoomOffers(t *testing.T) {
 	r := pagetest.NewRelay()
 	r.Now = 100 * ms
 	p, _ := pagetest.InRoom(t, r) // as a member who may only watch
-	p.JumpTo(50 * ms)
+	p.Playback.JumpTo(50 * ms)
 	p.Selection.TogglePopover(workspace.PopoverTools)
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	pagetest.Contains(t, "the notice", p.Notices(), "opens your own")
@@ -714,7 +714,7 @@ func TestAMemberCountsOnAfterManyWritesOfOthers(t *testing.T) {
 		r.Run(100 * ms)
 	}
 	p.Play(3 * second)
-	p.GoLive()
+	p.Playback.GoLive()
 	if operations := inspect.Operations(&p.Side().Run, p.Side().Cursor, 1000); len(operations) < 600 {
 		t.Fatalf("there are only %d operations", len(operations))
 	}

@@ -163,7 +163,7 @@ func TestAMemberLooksBackBeforeTheirNodeWasAdded(t *testing.T) {
 	r.Room.Seats = append(r.Room.Seats, frame.Seat{Member: r.Me, State: frame.SeatInTab})
 	p, _ := pagetest.InRoom(t, r)
 	r.Say(frame.Questions{Mode: frame.AsksWithoutWaiting})
-	p.JumpTo(10 * ms)
+	p.Playback.JumpTo(10 * ms)
 	pagetest.Contains(t, "the headline", p.Screen().Top.Headline, texts.Get("viewpoint.idle", "node", "N4"))
 }
 
@@ -175,7 +175,7 @@ func TestAQuestionNamesItsWriteAtEveryMoment(t *testing.T) {
 	p, _ := pagetest.InRoom(t, r)
 	survives := frame.Question{Number: 1, Kind: frame.QuestionWillSurvive, Node: 1, Index: 2, Client: consensus.Client(1), Seq: 1}
 	for _, at := range []consensus.Time{400 * ms, 115 * ms, 0} {
-		p.JumpTo(at)
+		p.Playback.JumpTo(at)
 		pagetest.Expect(t, "the question", p.Classroom.RoomQuestion(&survives).Text, "The leader N1 has crashed. It had not committed x=1. Will the next leader have it?")
 	}
 }

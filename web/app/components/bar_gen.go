@@ -51,7 +51,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(c.RefusalText)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.JumpToEvent(0, c.RefusalEvent) },
+				Func:      func(event vugu.DOMEvent) { c.Playback.JumpToEvent(0, c.RefusalEvent) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "news"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-news"}}}

@@ -173,7 +173,7 @@ func violationNotice(p *page.Page, s *player.Side, violation narrate.Violation) 
 	return Notice{
 		Kind: "violation", AriaRole: "alert",
 		Text:        p.Player.WithSideTitle(s, cmp.Or(violation.Trap.Sentence, text)),
-		ButtonLabel: jumpLabel, Do: func() { p.JumpToEvent(s.Number, violation.Event) },
+		ButtonLabel: jumpLabel, Do: func() { p.Playback.JumpToEvent(s.Number, violation.Event) },
 		CanClose: true, Close: func() { p.CloseAlarm(s) }, KeepOpen: func(on bool) { p.SetAlarmHovered(s, on) },
 	}
 }

@@ -42,7 +42,7 @@ func newTransport(w *workspace.Workspace) Transport {
 		Workspace: w, PlayLabel: texts.Get("time.play"), PlayHint: texts.Get("time.play.says"), PlayIcon: "i-play",
 		TimeText: wording.Clock(&w.Side().Run, w.Player.T()),
 		Speed:    w.Player.Speed, SpeedHint: texts.Get("time.speed.says"),
-		AtEnd:     w.IsLive() && w.Player.Phase() == player.Running && w.Side().Head.State == frame.Running,
+		AtEnd:     w.Playback.IsLive() && w.Player.Phase() == player.Running && w.Side().Head.State == frame.Running,
 		ToEndHint: texts.Get("time.live.says"),
 	}
 

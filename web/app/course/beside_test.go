@@ -23,7 +23,7 @@ func TestRaftBesideAScenarioLosesNothing(t *testing.T) {
 		if title := p.Player.Sides[1].Title(); title != "Raft" {
 			t.Fatalf("%s is compared with %s", name, title)
 		}
-		p.SetSpeed(8)
+		p.Playback.SetSpeed(8)
 		p.Screen() // has the answers checked
 		without, raft := p.Player.Sides[0], p.Player.Sides[1]
 		p.Until("answers", func() bool {

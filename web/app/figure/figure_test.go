@@ -508,7 +508,7 @@ func TestWhereAFigureEnds(t *testing.T) {
 func TestAFigurePlaysOnFromWhereItWasMoved(t *testing.T) {
 	f := pagetest.FrameOf(t, pagetest.LeaderCrash, snippet.Look{T: "m1", Speed: "5"})
 	f.Play(second / 10)
-	f.JumpTo(610 * ms)
+	f.Playback.JumpTo(610 * ms)
 	f.Play(second / 60)
 	pagetest.Expect(t, "the caption between two markers", f.MetricOf.CaptionMarker(), -1)
 	f.PlayTo()
@@ -604,7 +604,7 @@ func TestTheReadersRunPlaysBeyondTheAuthorsStop(t *testing.T) {
 			f.Acted(f.Actions.CrashLeader)
 			f.Until("another leader", func() bool { return f.Leads() && f.Leader() != crashed })
 		}
-		f.JumpTo(790 * ms)
+		f.Playback.JumpTo(790 * ms)
 		f.Until("passing the author's stop", func() bool { return f.Player.T() > 800*ms })
 		f.Play(15 * second)
 		f.PressNotice("Back to the author’s run")

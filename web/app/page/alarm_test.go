@@ -23,12 +23,12 @@ func TestTheAlarmOfAWrongResponse(t *testing.T) {
 		shown bool
 	}{
 		{"the response", func() {}, true},
-		{"a look at the past", func() { p.JumpTo(1224 * ms) }, false},
-		{"the return to the response", func() { p.JumpTo(1225 * ms) }, true},
+		{"a look at the past", func() { p.Playback.JumpTo(1224 * ms) }, false},
+		{"the return to the response", func() { p.Playback.JumpTo(1225 * ms) }, true},
 		{"a click on its cross", func() { p.CloseAlarm(p.Side()) }, false},
 		{"a fork after the response", func() { p.Actions.ActLine("crash n3") }, false},
-		{"another look at the past", func() { p.JumpTo(1200 * ms) }, false},
-		{"another return", func() { p.JumpTo(1225 * ms) }, true},
+		{"another look at the past", func() { p.Playback.JumpTo(1200 * ms) }, false},
+		{"another return", func() { p.Playback.JumpTo(1225 * ms) }, true},
 	} {
 		p.Acted(c.do)
 		p.AwaitVerdict()

@@ -283,7 +283,7 @@ func (v *crowd) point(w *window) {
 	case 0:
 		if side == 0 {
 			v.note(w, "seeks")
-			w.page.JumpTo(w.scrubber.MomentAt(at.X, &s.scene))
+			w.page.Playback.JumpTo(w.scrubber.MomentAt(at.X, &s.scene))
 		}
 		return
 	case 1:

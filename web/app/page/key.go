@@ -38,7 +38,7 @@ var shortcuts = []shortcut{
 	{"ArrowRight", "← →", "step", func(p *Page, shift bool) { p.Step(arrowSteps(shift)) }},
 	{"ArrowLeft", "", "", func(p *Page, shift bool) { p.Step(-arrowSteps(shift)) }},
 	{"", "⇧← ⇧→", "leap", nil},
-	{"End", "End", "live", func(p *Page, _ bool) { p.WhenSettled(func() { p.GoLive() }) }},
+	{"End", "End", "live", func(p *Page, _ bool) { p.WhenSettled(func() { p.Playback.GoLive() }) }},
 	{"Home", "", "", func(p *Page, _ bool) { p.Player.Pause(); p.Seek(0) }},
 	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ bool) { p.jumpToMarker(1) }},
 	{"PageUp", "", "", func(p *Page, _ bool) { p.jumpToMarker(-1) }},
@@ -86,7 +86,7 @@ func (p *Page) changeSpeed(steps playback.Speed) {
 	if r := p.Classroom.Room(); r != nil && r.HasStatus() && r.IsLive() {
 		speed = playback.SpeedOf(r.Status.Pace)
 	}
-	p.SetSpeed(speed + steps)
+	p.Playback.SetSpeed(speed + steps)
 }
 
 // KeyHelpRows returns the table of keys that the help shows.

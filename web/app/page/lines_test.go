@@ -124,7 +124,7 @@ func TestTheStoryIsDrawnOnlyWhenItChanges(t *testing.T) {
 		pagetest.Expect(t, "the moment", p.Side().Cursor.T, 2*second)
 		drawCount, eventCount := 0, p.Side().Cursor.Events
 		for event := range eventCount {
-			p.JumpToEvent(0, event)
+			p.Playback.JumpToEvent(0, event)
 			if s := p.Scene(p.Side()); !lines.Shows(&s) {
 				shown = drawScene(p, &lines, 400, 300)
 				drawCount++

@@ -211,7 +211,7 @@ func TestAComputationEndsWithItsComparison(t *testing.T) {
 func TestAnActionEndsAJumpThatWaits(t *testing.T) {
 	p := pagetest.PausedAt(t, "nodes 3\n", consensus.Second)
 	p.Player.ExtendHorizon(p.Player.ComputedEnd() + consensus.Second)
-	p.JumpTo(p.Horizon())
+	p.Playback.JumpTo(p.Horizon())
 	actedAt := p.Player.T()
 
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })

@@ -31,12 +31,12 @@ func TestANoticeLeavesWhenItIsNoLongerTrue(t *testing.T) {
 		{"an error", func() { p.Player.Fail("No.") }, "No."},
 		{"an act", func() { p.Actions.CrashOrRestart(2) }, ""},
 		{"a timeout of a node that is down", func() { p.Actions.ExpireTimer(2) }, ""},
-		{"an act in the past", func() { p.JumpTo(80 * ms); p.Actions.CrashOrRestart(3) }, fork},
+		{"an act in the past", func() { p.Playback.JumpTo(80 * ms); p.Actions.CrashOrRestart(3) }, fork},
 		{"its button", func() { p.PressNotice("Undo") }, ""},
 		{"Redo, and another act in the past", func() {
 			p.Acted(p.History.Redo)
 			p.Player.Show(90 * ms)
-			p.JumpTo(80 * ms)
+			p.Playback.JumpTo(80 * ms)
 			p.Actions.CrashOrRestart(3)
 		}, fork},
 		{"Compare", p.ToggleCompare, ""},

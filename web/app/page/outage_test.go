@@ -51,7 +51,7 @@ func TestOrdinaryFaultsRaiseNothing(t *testing.T) {
 	for _, faults := range []string{"at 1s crash n1", "at 1s partition n1\nat 2s heal all", "at 1s partition n1 | n2 | n3\nat 2s heal all"} {
 		p := pagetest.PausedAt(t, underLoad+faults, 5*consensus.Second)
 		for at := consensus.Second; at <= 5*consensus.Second; at += 100 * consensus.Millisecond {
-			p.JumpTo(at)
+			p.Playback.JumpTo(at)
 			if kinds := p.NoticeKinds(); strings.Contains(kinds, "incident") {
 				t.Fatalf("%q at %v: %s", faults, at, p.Notices())
 			}
@@ -109,7 +109,7 @@ func TestAClosedForecastStaysClosed(t *testing.T) {
 	p.Screen().Notices[0].Close()
 	pagetest.Expect(t, "the notices", p.NoticeKinds(), "")
 
-	p.JumpTo(6 * consensus.Second)
+	p.Playback.JumpTo(6 * consensus.Second)
 	pagetest.Contains(t, "the notice during the outage", p.Notices(), "No service for")
 }
 
@@ -133,5 +133,5 @@ func TestTheWholeRunOfARoomPausesNobody(t *testing.T) {
 	r.Owns()
 	p.Acted(p.Timeline.ToggleWholeRun)
 	pagetest.Expect(t, "the requests to the room", len(r.Verbs()), 0)
-	pagetest.Expect(t, "the page is live", p.IsLive() && p.Timeline.ShowsWholeRun(), true)
+	pagetest.Expect(t, "the page is live", p.Playback.IsLive() && p.Timeline.ShowsWholeRun(), true)
 }

@@ -72,7 +72,7 @@ func TestEveryMachineIsOnThePage(t *testing.T) {
 		p.Acted(func() { p.NewRuns.ChooseMachine(m.Name) })
 		p.Acted(func() { p.Actions.ChangeParameter(scenario.Pace, "100/s") })
 		p.ShowTab(workspace.TabStore)
-		p.SetSpeed(12)
+		p.Playback.SetSpeed(12)
 		p.Until("five seconds", func() bool { return p.Side().Cursor.T > 5*second })
 		p.Screen() // asks what a node holds
 		p.Pump()
@@ -104,7 +104,7 @@ func TestTheLossOfAWriteIsNoticed(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Acted(func() { p.OpenAddress("s=primary-backup-lost-write" + pagetest.InPlayground) })
 	p.ShowTab(workspace.TabClients)
-	p.SetSpeed(6)
+	p.Playback.SetSpeed(6)
 	wrong := func() bool { return p.Screen().Clients.State == "wrong" }
 	if wrong() {
 		t.Error("something is wrong at the beginning")
@@ -114,7 +114,7 @@ func TestTheLossOfAWriteIsNoticed(t *testing.T) {
 	if len(v.SuspectResponses) != 1 || !strings.Contains(v.SuspectResponses[0].Text, "C1’s “set balance 100” had already been acknowledged") || v.Numbers[1].Value != "1" {
 		t.Errorf("%+v", v)
 	}
-	p.JumpToEvent(0, v.SuspectResponses[0].Event)
+	p.Playback.JumpToEvent(0, v.SuspectResponses[0].Event)
 	p.Step(-1)
 	if wrong() {
 		t.Error("the answer is wrong before it was given")
@@ -202,7 +202,7 @@ func TestActingInThePastForksAndCanBeUndone(t *testing.T) {
 			t.Fatal("the old leader is not in the past")
 		}
 	}
-	if p.IsLive() {
+	if p.Playback.IsLive() {
 		t.Error("the past is live")
 	}
 	seen := p.Side().Cursor
@@ -211,7 +211,7 @@ func TestActingInThePastForksAndCanBeUndone(t *testing.T) {
 	if !strings.Contains(p.Notices(), "changed the past") {
 		t.Errorf("acting in the past is told as %q", p.Notices())
 	}
-	if !p.IsLive() || p.Player.End() != when || when < seen.T-100*consensus.Microsecond || when > seen.T+100*consensus.Microsecond {
+	if !p.Playback.IsLive() || p.Player.End() != when || when < seen.T-100*consensus.Microsecond || when > seen.T+100*consensus.Microsecond {
 		t.Errorf("after the fork the frontier is %v, the moment %v, and was %v", p.Player.End(), when, seen.T)
 	}
 	if n := p.Side().Run.State(p.Side().Cursor.Events).Nodes[leader%5]; n.Up {
@@ -282,7 +282,7 @@ func TestALostEngineLosesNoRecording(t *testing.T) {
 	if p.Side().Cursor.T >= at {
 		t.Error("without an engine the past cannot be seen")
 	}
-	p.JumpTo(at)
+	p.Playback.JumpTo(at)
 	v.Notices[0].Do()
 	p.Pump()
 	if p.Player.Phase() != player.Running || p.Stored["run.script"] != script || p.Side().Cursor.T != at {
@@ -296,11 +296,11 @@ func TestAJumpStaysWithinWhatWasSeen(t *testing.T) {
 	p.Until("a leader", p.Leads)
 	p.Pause()
 	seen := p.Player.T()
-	p.JumpTo(-second)
+	p.Playback.JumpTo(-second)
 	if p.Player.T() != 0 {
 		t.Errorf("a jump before the beginning shows %v", p.Player.T())
 	}
-	p.JumpTo(seen + second)
+	p.Playback.JumpTo(seen + second)
 	if p.Player.T() != seen || p.Player.End() != seen {
 		t.Errorf("a jump beyond %v shows %v of %v", seen, p.Player.T(), p.Player.End())
 	}
@@ -367,7 +367,7 @@ func TestSteppingSpeaks(t *testing.T) {
 		t.Errorf("Home leads to %v", p.Side().Cursor.T)
 	}
 	p.PressKey(page.Key{Name: "End"})
-	if !p.IsLive() || !p.Player.IsPlaying() {
+	if !p.Playback.IsLive() || !p.Player.IsPlaying() {
 		t.Error("End does not go on")
 	}
 	p.Acted(p.TogglePlay)
@@ -486,9 +486,9 @@ func TestReducedMotionGoesStepByStep(t *testing.T) {
 func TestSpeedIsWhatItSays(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Until("a leader", p.Leads)
-	p.SetSkipQuietTime(false)
+	p.Playback.SetSkipQuietTime(false)
 	for _, s := range []playback.Speed{0, playback.SpeedDefault, playback.SpeedMax / 2, playback.SpeedMax} {
-		p.SetSpeed(s)
+		p.Playback.SetSpeed(s)
 		p.Tick(0)
 		p.Pump()
 		from := p.Side().Cursor.T
@@ -549,7 +549,7 @@ func TestABrokenInvariantIsNamedWithItsNodes(t *testing.T) {
 func TestTheTimelineCoversAUsefulSpan(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	span := p.Timeline.Window().Map(p.Timeline.Scale.Compress).Span
-	p.SetSpeed(playback.SpeedMax)
+	p.Playback.SetSpeed(playback.SpeedMax)
 	if fast := p.Timeline.Window(); fast.Span < playback.SpeedMax.VirtualDuration(2*second) {
 		t.Errorf("at 100× it covers %v", fast.Span)
 	}
@@ -559,7 +559,7 @@ func TestTheTimelineCoversAUsefulSpan(t *testing.T) {
 	if now := p.Timeline.Window().Map(p.Timeline.Scale.Compress).Span; now != zoomed {
 		t.Errorf("the visitor's zoom to %v became %v", zoomed, now)
 	}
-	p.SetSpeed(playback.SpeedDefault)
+	p.Playback.SetSpeed(playback.SpeedDefault)
 	if now := p.Timeline.Window().Map(p.Timeline.Scale.Compress).Span; max(now-span, span-now) > 2 { // the scale rounds to nanoseconds
 		t.Errorf("at the usual speed it covers %v, want %v", now, span)
 	}

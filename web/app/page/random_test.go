@@ -67,7 +67,7 @@ var moves = []deed{
 	{"go on", func(p *pagetest.Visitor, n int) { goOn(p, consensus.Duration(n%400)*ms) }},
 	{"go on a little", func(p *pagetest.Visitor, n int) { goOn(p, consensus.Duration(n%40)*ms) }},
 	{"step", func(p *pagetest.Visitor, n int) { p.Step(n%30 - 10) }},
-	{"go back", func(p *pagetest.Visitor, n int) { p.JumpTo(p.Player.End() / 100 * consensus.Time(n%100)) }},
+	{"go back", func(p *pagetest.Visitor, n int) { p.Playback.JumpTo(p.Player.End() / 100 * consensus.Time(n%100)) }},
 	{"undo", func(p *pagetest.Visitor, _ int) { p.History.Undo() }},
 	{"redo", func(p *pagetest.Visitor, _ int) { p.History.Redo() }},
 	{"open a branch", func(p *pagetest.Visitor, n int) { p.History.OpenBranch(n % 3) }},

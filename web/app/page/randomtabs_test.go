@@ -87,7 +87,7 @@ func TestSampledRandomVisitorsWithTabs(t *testing.T) {
 					p = b.Tabs[0]
 				case choice > 7:
 					t.Log("go back")
-					p.JumpTo(p.Player.End() / 100 * consensus.Time(below(100)))
+					p.Playback.JumpTo(p.Player.End() / 100 * consensus.Time(below(100)))
 				}
 				sharer := b.Tabs[below(len(b.Tabs))]
 				if below(2) == 0 {

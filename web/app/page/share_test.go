@@ -18,7 +18,7 @@ func handmade(t *testing.T, engine string, seed uint64, acts int) *pagetest.Visi
 	t.Helper()
 	p := pagetest.Open(t, nil)
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm(engine) })
-	p.SetSpeed(8)
+	p.Playback.SetSpeed(8)
 	draw := consensus.Rand(seed)
 	below := func(n int) consensus.NodeID { return consensus.NodeID(draw.Below(int64(n))) }
 	for done, tries := 0, 0; done < acts; tries++ {

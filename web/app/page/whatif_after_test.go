@@ -52,7 +52,7 @@ func TestARowIsTheVisitorsOwnRunWithOneChange(t *testing.T) {
 func TestARowKeepsAZoomedOverviewAndShowsNoHint(t *testing.T) {
 	p, _ := opened(t, "for 12s\n"+deafFollower)
 	p.Acted(p.Timeline.ShowWholeRun)
-	p.Acted(func() { p.JumpTo(4 * consensus.Second) })
+	p.Acted(func() { p.Playback.JumpTo(4 * consensus.Second) })
 	p.Timeline.ShowWindow(2*consensus.Second, 5*consensus.Second)
 	window, moment := p.Timeline.Window(), p.Moment()
 

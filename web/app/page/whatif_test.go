@@ -25,7 +25,7 @@ func atEndOf(t *testing.T, name string) *pagetest.Visitor {
 
 func showEnd(p *pagetest.Visitor) {
 	p.Pause()
-	p.JumpTo(p.Player.End())
+	p.Playback.JumpTo(p.Player.End())
 	p.Screen() // has the responses checked
 	p.Pump()
 }
@@ -108,7 +108,7 @@ func TestAMissingWriteIsAnIncident(t *testing.T) {
 	run := &p.Side().Run
 	for i := range run.Len() {
 		if run.CountAbsentWrites(i+1).MissingWrites > 0 {
-			p.JumpTo(run.Event(i).T)
+			p.Playback.JumpTo(run.Event(i).T)
 			break
 		}
 	}
@@ -152,7 +152,7 @@ func TestAClosedReminderWaitsForAnotherIncident(t *testing.T) {
 func TestChangingASettingOffersAReplay(t *testing.T) {
 	for _, at := range []consensus.Time{0, 300 * ms, 1500 * ms} { // a change in the past discards faults, but the replay has them
 		p := atEndOf(t, "kafka-minimum-one")
-		p.JumpTo(at)
+		p.Playback.JumpTo(at)
 		for _, value := range []string{"3", "1", "2"} {
 			p.Acted(func() { p.Actions.SetOption(p.Side().Run.OptionIndex("min.insync.replicas"), value) })
 			pagetest.Expect(t, "an offer for "+value, p.Replay.Offer() != nil, value != "1")
@@ -225,7 +225,7 @@ func TestWhatIfInEachMode(t *testing.T) {
 			b.Tabs = tabs
 			b.Wait(10 * consensus.Second)
 			pagetest.Expect(t, "where it rests", p.Player.T(), stop)
-			p.Acted(p.Toggle)
+			p.Acted(p.Playback.Toggle)
 			b.Wait(consensus.Second)
 			pagetest.Expect(t, "it plays on", p.Player.T() > stop, true)
 			p.Acted(p.History.Undo)

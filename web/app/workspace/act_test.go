@@ -400,7 +400,7 @@ func TestWaitingRequestsLeaveInTheirOrderAndCloseNoMenu(t *testing.T) {
 	p.Pump()
 	p.Keys("2 c") // an act at the present drops none of them
 	p.Selection.TogglePopover(workspace.PopoverHelp)
-	p.SetSpeed(8)
+	p.Playback.SetSpeed(8)
 	p.TogglePlay()
 	p.Until("all requests", func() bool { return p.Requests.WaitingCount() == 0 })
 	pagetest.Expect(t, "the actions", regexp.MustCompile(`: [^;]*`).ReplaceAllString(p.ActionsOf(0), ""),

@@ -46,7 +46,7 @@ func TestHeadlinesOfTooManyByzantineNodes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := pagetest.Open(t, nil)
 			p.Acted(func() { p.OpenAddress("s=tendermint-" + name + pagetest.InPlayground) })
-			p.SetSpeed(8)
+			p.Playback.SetSpeed(8)
 			headlineHas(p, want)
 		})
 	}

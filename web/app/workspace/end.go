@@ -7,7 +7,7 @@ import "parley/consensus"
 // Horizon returns the latest moment to which the visitor has been, or to which a goal has led them.
 func (w *Workspace) Horizon() consensus.Time {
 	if w.Traits().IsInRoom {
-		return w.End()
+		return w.Playback.End()
 	}
 	return w.Player.Horizon()
 }
@@ -36,5 +36,5 @@ func (w *Workspace) jumpInScript(t consensus.Time) {
 	if t > w.Horizon() && w.showsOrigin() {
 		w.Player.ExtendHorizon(min(t, w.ScriptEnd()))
 	}
-	w.JumpTo(t)
+	w.Playback.JumpTo(t)
 }

@@ -50,7 +50,7 @@ func TestExampleWritesSucceedAfterEveryIntroduction(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	for _, name := range p.Player.OfferedAlgorithms {
 		p.Acted(func() { p.NewRuns.ChooseAlgorithm(name) })
-		p.SetSpeed(12)
+		p.Playback.SetSpeed(12)
 		p.Play(second)
 		first := p.Side().Cursor.Events
 		for range 5 { // more than the built-in loads have names

@@ -150,8 +150,8 @@ func TestTheAlarmFadesUnlessItIsHeld(t *testing.T) {
 		{"a long time under the pointer", func() { p.SetAlarmHovered(p.Side(), true); p.Wait(2 * player.NoticeLifetimeLong) }, true},
 		{"a short time", func() { p.SetAlarmHovered(p.Side(), false); p.Wait(player.NoticeLifetimeLong - second) }, true},
 		{"a long time", func() { p.Wait(2 * second) }, false},
-		{"a look at the past", func() { p.JumpTo(0) }, false},
-		{"the return to the violation", func() { p.JumpTo(100 * ms) }, true},
+		{"a look at the past", func() { p.Playback.JumpTo(0) }, false},
+		{"the return to the violation", func() { p.Playback.JumpTo(100 * ms) }, true},
 		{"a click on its cross", func() { p.CloseAlarm(p.Side()) }, false},
 	} {
 		c.do()
@@ -162,7 +162,7 @@ func TestTheAlarmFadesUnlessItIsHeld(t *testing.T) {
 
 func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 0)
-	p.SetSkipQuietTime(false)
+	p.Playback.SetSkipQuietTime(false)
 	p.TogglePlay()
 	p.Tick(60 * second)
 	pagetest.Expect(t, "the moment", p.Player.T(), p.Player.Speed.VirtualDuration(second/10))
@@ -170,7 +170,7 @@ func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 
 func TestTheTimelineKeepsItsZoomAndFollowsTheRun(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 500*ms)
-	p.SetSkipQuietTime(false) // for a linear axis
+	p.Playback.SetSkipQuietTime(false) // for a linear axis
 	p.Timeline.Window()
 	p.Timeline.ResetWindow()
 	shows := func() string {
@@ -182,7 +182,7 @@ func TestTheTimelineKeepsItsZoomAndFollowsTheRun(t *testing.T) {
 	pagetest.Expect(t, "the window after a zoom around the cursor", shows(), "480ms to 560ms")
 	p.Timeline.ShowWindow(0, 80*ms)
 	pagetest.Expect(t, "the window after it was moved away", shows(), "0s to 80ms")
-	p.JumpTo(300 * ms)
+	p.Playback.JumpTo(300 * ms)
 	if w := p.Timeline.Window(); w.Start > 300*ms || w.Start+w.Span < 300*ms || w.Span != 80*ms {
 		t.Errorf("after a jump to 300ms the window is %s", shows())
 	}

@@ -35,7 +35,7 @@ func TestALinkReplaysUnlessItsSenderHadRewound(t *testing.T) {
 		pagetest.Expect(t, algorithm+": Replay after a step", p.IsAtEndOfLink(), p.Player.T() <= end)
 
 		sender.ToggleShareRun()
-		sender.JumpTo(end - 10*ms)
+		sender.Playback.JumpTo(end - 10*ms)
 		sender.Acted(sender.ToggleShareRun)
 		p = openSharedLink(sender)
 		p.TogglePlay()

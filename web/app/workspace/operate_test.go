@@ -394,7 +394,7 @@ func TestStopsAndKillsReachBothSidesOfAComparison(t *testing.T) {
 	const script = "engine kafka\n"
 	p := pagetest.PausedAt(t, script, 0)
 	p.Acted(func() { p.ReplaceRuns([]string{script, script + "off kafka.truncate-by-epoch\n"}, nil) })
-	p.Acted(func() { p.JumpTo(100 * ms) })
+	p.Acted(func() { p.Playback.JumpTo(100 * ms) })
 	p.Acted(func() { p.Actions.Act(scenario.Action{Kind: scenario.Stop, Node: 2}) })
 	p.Acted(func() { p.Actions.ActLine("kill n3") })
 	for _, line := range []string{"stop n2", "kill n3"} {

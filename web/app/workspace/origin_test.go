@@ -30,7 +30,7 @@ func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
 	p := pagetest.LoadAt(t, crashRun, pagetest.Storage{})
 	p.Pause()
 	sent := p.Side().Script
-	p.JumpTo(450 * ms)
+	p.Playback.JumpTo(450 * ms)
 	p.Store.SaveRun()
 	if again := pagetest.LoadAt(t, crashRun, p.Stored); again.Player.T() != 450*ms {
 		t.Errorf("a reload shows %v, not the moment that was left", again.Player.T())
@@ -84,14 +84,14 @@ func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
 	pagetest.Expect(t, "an unchanged run has no address", p.HasNoAddress(), false)
 
 	p.Pause()
-	p.JumpTo(450 * ms)
+	p.Playback.JumpTo(450 * ms)
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
-	p.JumpTo(300 * ms)
+	p.Playback.JumpTo(300 * ms)
 	saved, _ := workspace.DecodeVersion(p.ShownVersion().Encode())
 	p.Acted(func() { p.OpenAddress(figure8) })
 	p.Acted(func() { p.RestoreHistoryEntry("", &saved) })
 	comesFrom(p, "after Back", crashRun, true)
-	pagetest.Expect(t, "the moment and the end", [2]consensus.Time{p.Player.T(), p.End()}, [2]consensus.Time{300 * ms, 450 * ms})
+	pagetest.Expect(t, "the moment and the end", [2]consensus.Time{p.Player.T(), p.Playback.End()}, [2]consensus.Time{300 * ms, 450 * ms})
 }
 
 func TestAFileIsNoAddress(t *testing.T) {
@@ -215,7 +215,7 @@ func TestOnlyTheOwnRunIsStored(t *testing.T) {
 
 func TestAPlayingRunIsStoredOnceASecond(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)
-	p.SetSkipQuietTime(false)
+	p.Playback.SetSkipQuietTime(false)
 	p.TogglePlay()
 	var storedAt []int
 	for tick := 1; tick <= 25; tick++ {

@@ -31,8 +31,8 @@ func TestQuestionsOfALessonInARoom(t *testing.T) {
 		p.Play(second / 10)
 	}
 	p.Play(second) // The countdown continues after the cursor has caught up.
-	if title := p.Screen().Card.Title; title == "9 s left" || !p.IsAnimating() {
-		t.Errorf("while the room waits, the card says %q, and the page draws on: %v", title, p.IsAnimating())
+	if title := p.Screen().Card.Title; title == "9 s left" || !p.Playback.IsAnimating() {
+		t.Errorf("while the room waits, the card says %q, and the page draws on: %v", title, p.Playback.IsAnimating())
 	}
 	key := c.Answers[1].Key
 	p.Acted(func() { p.Answer(key) })

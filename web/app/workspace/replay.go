@@ -217,7 +217,7 @@ func (r *Replay) saveView() (restore func()) {
 	at, window := w.Player.T(), w.Timeline.Window()
 	return func() {
 		w.Player.WhenComputed(at, func() {
-			w.JumpTo(at)
+			w.Playback.JumpTo(at)
 			w.Timeline.Window() // its scale depends on the run
 			w.Timeline.ShowWindow(window.Start, window.Span)
 		})
@@ -287,7 +287,7 @@ func (r *Replay) trackOutcome() {
 	if stop := runPlayer.Stops.Replay; !r.ws.Traits().CanSimulate && stop > 0 && runPlayer.T() >= stop {
 		r.ws.Pause()
 		r.cancel()
-		r.ws.JumpTo(stop)
+		r.ws.Playback.JumpTo(stop)
 		return
 	}
 
@@ -315,7 +315,7 @@ func (r *Replay) outcomeNotice(violation narrate.Violation, hasViolation bool) p
 	}
 	return player.Notice{
 		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", violation.Name, "time", wording.BriefTime(&s.Run, violation.T)),
-		Label: texts.Get("notice.jump"), OnClick: func() { r.ws.JumpToEvent(side, violation.Event) },
+		Label: texts.Get("notice.jump"), OnClick: func() { r.ws.Playback.JumpToEvent(side, violation.Event) },
 	}
 }
 

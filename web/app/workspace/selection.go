@@ -65,7 +65,7 @@ func (sel *Selection) Choose(pick view.Pick, x, y float64) {
 		sel.ws.Side().Selected = pick
 		sel.ws.IsSheetUp = false // on a phone, the messages need the room
 	case pick.Event > 0:
-		sel.ws.JumpToEvent(sel.ws.Side().Number, pick.Event-1)
+		sel.ws.Playback.JumpToEvent(sel.ws.Side().Number, pick.Event-1)
 		sel.chooseObject(pick, x, y)
 	case pick.T >= 0 && isSameObject(pick, view.Pick{}): // a time without an object
 		sel.ws.Seek(pick.T)

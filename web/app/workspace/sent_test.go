@@ -19,7 +19,7 @@ func TestARecordingIsCompared(t *testing.T) {
 		t.Fatalf("it is %+v, in phase %d, seen up to %d; want the same, running, up to %d", o, p.Player.Phase(), p.Player.End(), r.End)
 	}
 	p.Pause()
-	p.JumpTo(400 * consensus.Millisecond)
+	p.Playback.JumpTo(400 * consensus.Millisecond)
 	p.Acted(func() { p.Actions.CrashOrRestart(3) })
 	if o := p.Origin(); o.State != "changed" || !strings.Contains(o.Label, "Three things") || !o.CanReturn {
 		t.Errorf("after an act it is %+v", o)
@@ -58,8 +58,8 @@ func TestARecordingThatDiffers(t *testing.T) {
 			t.Errorf("%s: it is %+v, and the notices are %q; want %q", c.name, o, p.Notices(), c.says)
 			continue
 		}
-		p.JumpTo(0)
-		p.SetSpeed(20)
+		p.Playback.JumpTo(0)
+		p.Playback.SetSpeed(20)
 		if !p.Player.IsPlaying() {
 			p.TogglePlay()
 		}

@@ -18,7 +18,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	p.Until("a leader", p.Leads)
 	p.Acted(func() { p.NewRuns.ChooseMachine("lock") })
 	p.Until("a leader", p.Leads)
-	p.SetSpeed(12)
+	p.Playback.SetSpeed(12)
 	done := func(result string) func() bool {
 		return func() bool { o := p.Screen().Clients.Ops; return len(o) > 0 && o[0].Outcome == result }
 	}
@@ -71,7 +71,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	if !strings.Contains(p.Screen().Top.Headline, "Mutual exclusion violated") {
 		t.Errorf("the headline is %q", p.Screen().Top.Headline)
 	}
-	p.JumpTo(before - second/1000)
+	p.Playback.JumpTo(before - second/1000)
 	act(consensus.Service, "fencing")
 	act(c1, "wake")
 	at := p.Side().Cursor.T

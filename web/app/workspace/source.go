@@ -23,7 +23,7 @@ func (w *Workspace) OffersSource(s *player.Side) bool {
 func (w *Workspace) ShowSourceAt(side, event int, rule consensus.RuleNumber) {
 	w.FocusSide(side)
 	w.Selection.Deselect() // the panel would follow the selected node
-	w.JumpToEvent(side, event)
+	w.Playback.JumpToEvent(side, event)
 	w.ShowSource(rule)
 	w.Rules.source.event = event
 }
@@ -32,7 +32,7 @@ func (w *Workspace) ShowSourceAt(side, event int, rule consensus.RuleNumber) {
 func (w *Workspace) ShowSource(rule consensus.RuleNumber) {
 	s := w.Side()
 	if w.Player.IsPlaying() {
-		w.JumpToEvent(s.Number, s.Cursor.Events-1)
+		w.Playback.JumpToEvent(s.Number, s.Cursor.Events-1)
 	}
 	w.Rules.source = sourceChoice{rule, -1, s.Number, s.Cursor}
 	w.ShowTab(TabSource)

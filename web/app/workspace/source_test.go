@@ -45,7 +45,7 @@ func TestARefusalInFlightLeadsToItsGo(t *testing.T) {
 	run := &p.Side().Run
 	for i := range run.Len() {
 		if e := run.Event(i); e.Kind == trace.Send && e.Node == 1 && e.Peer == 2 && e.T > 4*consensus.Millisecond {
-			p.JumpTo(e.T + consensus.Millisecond)
+			p.Playback.JumpTo(e.T + consensus.Millisecond)
 			p.Selection.Choose(view.Pick{Message: e.ID, T: -1}, 0, 0)
 			break
 		}
@@ -77,7 +77,7 @@ func TestTheGoFollowsTheRunAfterARuleWasChosen(t *testing.T) {
 	vote, _ := run.Protocol.Rule("raft.vote-once")
 	for i := range run.Len() {
 		if e := run.Event(i); e.Kind == trace.Rule && e.Rule == vote {
-			p.JumpToEvent(0, i)
+			p.Playback.JumpToEvent(0, i)
 			break
 		}
 	}

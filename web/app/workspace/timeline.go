@@ -89,9 +89,9 @@ func (d *Timeline) ShowWholeRun() {
 	if !w.Traits().IsInRoom {
 		w.Pause()
 		w.Player.ExtendHorizon(w.RunEnd())
-		w.JumpTo(w.RunEnd())
-	} else if !w.IsLive() { // A pause would stop every tab.
-		w.GoLive()
+		w.Playback.JumpTo(w.RunEnd())
+	} else if !w.Playback.IsLive() { // A pause would stop every tab.
+		w.Playback.GoLive()
 	}
 }
 

@@ -70,7 +70,7 @@ func TestAReloadOffersThePreviousRun(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)
 	p.Keys("1 c")
 	pagetest.Expect(t, "the notice for the same run without the crash", pagetest.Open(t, p).Notices(), "")
-	p.JumpTo(70 * ms)
+	p.Playback.JumpTo(70 * ms)
 	p.Acted(p.NewRuns.Start)
 	p = pagetest.Open(t, p)
 	pagetest.Expect(t, "the notice", p.Notices(), "Your previous run is saved too.")
@@ -85,7 +85,7 @@ func TestARefusedActLeavesNoOldMoment(t *testing.T) {
 	p.Acted(func() { p.Player.Play() })
 	p.Until("500 ms have passed", func() bool { return p.Player.T() >= 500*ms })
 	p.Pause()
-	p.JumpTo(300 * ms)
+	p.Playback.JumpTo(300 * ms)
 	p.Keys("1 c")
 	pagetest.Expect(t, "the branches", len(p.History.Branches()), 2)
 }
@@ -105,7 +105,7 @@ func TestUndoAfterRestartingAnUnchangedRun(t *testing.T) {
 	p.Acted(p.NewRuns.RestartWithSameSeed)
 	p.Player.Show(300 * ms)
 	p.Acted(p.NewRuns.RestartWithSameSeed) // the script stays the same
-	p.JumpTo(50 * ms)
+	p.Playback.JumpTo(50 * ms)
 	p.Keys("1 c z")
 	pagetest.Expect(t, "the moment", p.Player.T(), 50*ms)
 }

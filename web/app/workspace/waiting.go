@@ -38,7 +38,7 @@ func (r *Requests) sendWhenIdle(command func(client consensus.NodeID) string, no
 	r.queue.waiting = append(r.queue.waiting, &waitingRequest{send})
 	r.queue.notBefore = w.Player.T()
 	w.Popover.Close()
-	w.ResumeUnlessHeld() // no client becomes idle while time stands still
+	w.Playback.ResumeUnlessHeld() // no client becomes idle while time stands still
 	if len(r.queue.waiting) == 1 && !r.hasIdleClient() {
 		w.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: texts.Get("notice.request-waits")})
 	}

@@ -90,7 +90,7 @@ func TestTheVisitorsOwnFaultsAreReplayed(t *testing.T) {
 	p.Until("a leader", p.Leads)
 	p.Acted(p.Actions.CrashLeader)
 	down := p.Player.T()
-	p.Acted(func() { p.JumpTo(down / 2) })
+	p.Acted(func() { p.Playback.JumpTo(down / 2) })
 	switchRule(p, "raft.vote-once", true)
 	if s := p.Side(); !strings.Contains(s.Script, " crash n") || !strings.Contains(s.Script, "\noff raft.vote-once\n") {
 		t.Errorf("the replay is of\n%s", s.Script)

@@ -47,7 +47,7 @@ func (c *Clients) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(d.Text)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, d.Event) },
+						Func:      func(event vugu.DOMEvent) { c.Playback.JumpToEvent(c.Player.FocusedIndex, d.Event) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 				}
@@ -119,7 +119,7 @@ func (c *Clients) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.AddAttrInterface("x", b.X)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, b.Event) },
+								Func:      func(event vugu.DOMEvent) { c.Playback.JumpToEvent(c.Player.FocusedIndex, b.Event) },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 							{
@@ -162,7 +162,7 @@ func (c *Clients) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.AddAttrInterface("title", T("store.jump"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, o.LastEvent) },
+						Func:      func(event vugu.DOMEvent) { c.Playback.JumpToEvent(c.Player.FocusedIndex, o.LastEvent) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{

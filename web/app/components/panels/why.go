@@ -41,7 +41,7 @@ type FeedRow struct {
 
 // ShowLine shows the moment after the event of a line. It pins the feed, so that the lines do not move.
 func (c *Why) ShowLine(line FeedRow) {
-	c.JumpToEvent(line.Side, line.Event)
+	c.Playback.JumpToEvent(line.Side, line.Event)
 	laterCount := 0
 	for _, l := range c.Lines {
 		if l.Event >= c.Player.Sides[l.Side].Cursor.Events {

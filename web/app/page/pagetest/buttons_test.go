@@ -83,7 +83,7 @@ func TestANewDecisionKeepsThePartition(t *testing.T) {
 func TestBranchesAreWhereTheNoticeSays(t *testing.T) {
 	p := PausedAt(t, LedByN4, 100*ms)
 	for i, at := range []consensus.Time{90 * ms, 80 * ms} {
-		p.JumpTo(at)
+		p.Playback.JumpTo(at)
 		p.Press("crash-leader")
 		Contains(t, "the notice", p.Notices(), "Tools → Branches")
 		Expect(t, "Branches is beside Undo", p.HasButton("branches"), false)

@@ -13,11 +13,11 @@ import (
 // awaitRest waits until the run has paused by itself, and checks that it stays there.
 func (j *journey) awaitRest() {
 	j.T.Helper()
-	j.await("a pause", func(*player.Side) bool { return !j.IsAnimating() })
+	j.await("a pause", func(*player.Side) bool { return !j.Playback.IsAnimating() })
 	moment := j.Moment()
 	j.browser.Wait(second)
 	Expect(j.T, "the moment after a second of rest", j.Moment(), moment)
-	Expect(j.T, "the run rests in the present", j.IsLive(), true)
+	Expect(j.T, "the run rests in the present", j.Playback.IsLive(), true)
 }
 
 // expectPlaying checks that the run still plays after it has had ample time to pause.
@@ -95,7 +95,7 @@ func TestAReplayRestsWhereTheRunDid(t *testing.T) {
 	j := beginAtRest(t)
 	end := j.Moment()
 	for _, button := range []string{"play", "live"} {
-		j.JumpTo(0)
+		j.Playback.JumpTo(0)
 		j.press(button)
 		j.awaitRest()
 		Expect(t, "the moment after "+button, j.Moment(), end)
@@ -125,7 +125,7 @@ func TestADecisionDoesNotRestEarly(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			j := beginScript(t, c.script)
-			j.SetSpeed(playback.SpeedDefault + 6)
+			j.Playback.SetSpeed(playback.SpeedDefault + 6)
 			j.awaitRest()
 			if at := j.Player.T(); at < c.notBefore || at > c.notBefore+second {
 				t.Errorf("rests at %v, want soon after %v", at, c.notBefore)
@@ -137,7 +137,7 @@ func TestADecisionDoesNotRestEarly(t *testing.T) {
 
 func TestAProposerThatRetriesKeepsPlaying(t *testing.T) {
 	j := beginAtRest(t)
-	j.SetSpeed(playback.SpeedDefault + 6)
+	j.Playback.SetSpeed(playback.SpeedDefault + 6)
 	for range 2 {
 		j.startNewDecision()
 		j.Acted(func() { j.Actions.Partition(consensus.SetOf(1), consensus.SetOf(2)) })

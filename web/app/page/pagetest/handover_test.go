@@ -86,7 +86,7 @@ func TestAnotherTabUndoesAnActionInThePast(t *testing.T) {
 		past := j.Player.T()
 		j.request()
 		before := j.Version().Scripts
-		j.JumpTo(past) // the room replays the same script as for an Undo of the request
+		j.Playback.JumpTo(past) // the room replays the same script as for an Undo of the request
 		j.rewindAndSplit()
 		j.await("a partition", j.isSplit)
 		j.browser.Tabs[0].Press("undo")

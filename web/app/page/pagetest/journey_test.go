@@ -80,7 +80,7 @@ var allSteps = append(slices.Clone(mainSteps),
 	step{name: "undo", do: (*journey).undo, try: pressIfOffered("undo")},
 	step{name: "act in the past", do: (*journey).actInThePast, try: func(j *journey) bool {
 		j.rewindAndSplit()
-		j.GoLive()
+		j.Playback.GoLive()
 		return true
 	}},
 	step{name: "share", do: (*journey).share, try: func(j *journey) bool { return j.Traits().HasShareButton }},
@@ -219,7 +219,7 @@ func TestJourneyThroughASingleDecision(t *testing.T) {
 			j.await("a new duel", func(s *player.Side) bool { return slices.ContainsFunc(operations(s), isOpen) })
 			j.awaitDecision(2)
 			j.browser.Wait(30 * second)
-			Expect(t, "the run rests after the decision", j.End() < 10*second, true)
+			Expect(t, "the run rests after the decision", j.Playback.End() < 10*second, true)
 			Expect(t, "a guest can start over", withoutNode.Screen().Acts.RequestLabel == "New decision", false)
 		})
 	}
@@ -516,7 +516,7 @@ func (j *journey) followLink() {
 		Expect(j.T, "the main button", j.Screen().Transport.PlayLabel, "Replay")
 		j.Press("play")
 		j.await("a rewind", func(*player.Side) bool { return j.Player.T() < shared })
-		j.JumpTo(shared - 20*ms)
+		j.Playback.JumpTo(shared - 20*ms)
 		j.await("the end of the replay", func(*player.Side) bool { return !j.Player.IsPlaying() })
 		Expect(j.T, "where the replay rests", j.Player.T(), shared)
 	}
@@ -530,17 +530,17 @@ func (j *journey) embed() {
 	figure.Do("play", "")
 	figure.PlayTo()
 	Expect(j.T, "where the figure has stopped", figure.Player.T(), figure.Player.Stops.FigureEnd)
-	figure.JumpTo(figure.Player.T() - ms) // the stop lies ahead of the first action
+	figure.Playback.JumpTo(figure.Player.T() - ms) // the stop lies ahead of the first action
 	j.Visitor, j.browser.Tabs = figure.Visitor, []*Visitor{figure.Visitor}
 }
 
 // openInParley opens the reader's run in the playground.
 func (j *journey) openInParley() {
 	var address string
-	j.Acted(func() { j.Share.RequestLink(j.End(), func(l frame.Link) { address = l.Code }, nil) })
+	j.Acted(func() { j.Share.RequestLink(j.Playback.End(), func(l frame.Link) { address = l.Code }, nil) })
 	j.browser.Tabs = nil
 	j.Visitor = j.browser.Visit(j.T, address)
-	j.JumpTo(j.End())
+	j.Playback.JumpTo(j.Playback.End())
 }
 
 func (j *journey) exploreLesson() {
@@ -711,14 +711,14 @@ func (j *journey) undo() {
 
 // rewindAndSplit splits the network a moment ago.
 func (j *journey) rewindAndSplit() {
-	j.JumpTo(j.Player.T() - 5*ms)
+	j.Playback.JumpTo(j.Player.T() - 5*ms)
 	j.press("minority")
 }
 
 func (j *journey) actInThePast() {
 	end := j.Player.T()
 	j.rewindAndSplit()
-	j.await("a partition in the past", func(s *player.Side) bool { return j.isSplit(s) && j.End() < end })
+	j.await("a partition in the past", func(s *player.Side) bool { return j.isSplit(s) && j.Playback.End() < end })
 	j.heal()
 }
 

@@ -206,7 +206,7 @@ func InRoom(t testing.TB, r *Relay) (*Visitor, *Platform) {
 	p, out := Visit(t, r, nil)
 	p.Classroom.Dialog.Name.Edit("Cleo")
 	p.Acted(func() { p.Classroom.Dialog.JoinRoom(false) })
-	if p.Player.Phase() != player.Running || !p.IsLive() {
+	if p.Player.Phase() != player.Running || !p.Playback.IsLive() {
 		t.Fatalf("in the room the page is in phase %d", p.Player.Phase())
 	}
 	return p, out

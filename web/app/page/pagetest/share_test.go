@@ -36,7 +36,7 @@ func TestShareClosesOnlyForTheVisitorsOwnChanges(t *testing.T) {
 			}
 			for range 2 {
 				j.Acted(j.ToggleShare)
-				j.Acted(j.browser.Tabs[0].ResumeUnlessHeld)
+				j.Acted(j.browser.Tabs[0].Playback.ResumeUnlessHeld)
 				j.browser.Wait(second)
 				Expect(t, "open after playback", j.Share.IsOpen, true)
 

@@ -89,7 +89,7 @@ func (p *Visitor) Click(names ...string) {
 func (p *Visitor) Pass(d consensus.Duration) {
 	p.T.Helper()
 	end := p.Player.T() + d
-	p.SetSpeed(12)
+	p.Playback.SetSpeed(12)
 	p.Player.Play()
 	p.Until("the time passing", func() bool { return p.Player.T() >= end })
 	p.Player.Pause()
