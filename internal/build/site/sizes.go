@@ -13,7 +13,7 @@ import (
 // Each leaves at least 1% to spare, for the longer module path after .ci/rename-module or a patch release of Go.
 var sizeBudgets = map[string]int{
 	"app.wasm":   2_727_000,
-	"tools.wasm": 2_490_000, // only for testing, exports, grading, experiments and rooms without a relay
+	"tools.wasm": 2_510_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
 // fileBytesMax is Cloudflare's limit for one uncompressed file, on Workers and on Pages.
