@@ -1,10 +1,17 @@
 package faults
 
 import (
+	"strings"
+
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
 )
+
+// OrdinaryDelay is the longest time of a write or a message that can repair a slow disk or link. Few authors know the
+// value that a disk had at the start, and write one that is plausible.
+const OrdinaryDelay = 10 * consensus.Millisecond
 
 // effect is what an event does, without its time. Two events with equal effects are repetitions.
 type effect struct {
@@ -81,6 +88,35 @@ func (f effect) replaces(earlier effect) bool {
 		return isSameKind && trace.SettingChange{From: f.node, To: f.peer}.Covers(earlier.node, earlier.peer)
 	}
 	return isSameKind && isSamePlace
+}
+
+// speedsUp reports whether the effect replaces a slow disk or link with one that takes at most OrdinaryDelay.
+func (f effect) speedsUp(earlier effect) bool {
+	p := scenario.Parameter(f.subject)
+	isDelay := f.kind == trace.Parameter && (p == scenario.DiskTime || p == scenario.Latency || p == scenario.Jitter)
+	isOrdinary, wasSlow := f.value[0] <= int64(OrdinaryDelay), earlier.value[0] > int64(OrdinaryDelay)
+	return isDelay && isOrdinary && wasSlow && f.replaces(earlier)
+}
+
+// involves reports whether the effect is on one of the nodes, or on a link of one.
+func (f effect) involves(nodes consensus.NodeSet) bool {
+	return nodes.Has(f.node) || nodes.Has(f.peer)
+}
+
+// separates reports whether a partition keeps any two of the nodes apart.
+func (f effect) separates(nodes consensus.NodeSet) bool {
+	for group := range strings.SplitSeq(f.text, "\x00") {
+		count := 0
+		for _, id := range group {
+			if nodes.Has(consensus.NodeID(id)) {
+				count++
+			}
+		}
+		if count > 0 {
+			return count < nodes.Len()
+		}
+	}
+	return false
 }
 
 // isLike reports whether two effects do the same, each to a node or a link.

@@ -1,5 +1,6 @@
 // Package faults groups the events of a run into the faults that a person would name. The links that are cut and healed together
-// are one fault, and so are its repetitions. What is set at time 0 is a setting, and a return to it is a repair.
+// are one fault, and so are its repetitions. What is set at time 0 is a setting, and a return to it is a repair. So is a change
+// that brings a slow disk or link down to [OrdinaryDelay]. A fault also ends when its node is removed.
 //
 // It covers changes to the network, disks, clocks, options and rules, and what operators do. A node's crash or pause is
 // not among them, because that is a state of the node.
@@ -40,11 +41,16 @@ type Index struct {
 	settings []change
 	changes  []change // in the order of their beginnings
 	lasting  []int    // the indexes of the changes that have not ended
+	speedUp  change   // the latest that has brought a disk or link down to OrdinaryDelay
+
+	nodes, removed consensus.NodeSet // those that have started so far, and those among them that are gone
+	dormant        *change           // a partition that holds, but separates none of the remaining nodes
 }
 
 // Add takes e, which is event number i, and ignores it if it changes nothing. Of a parameter, an option or a rule,
 // matchesSetup says whether e gives it the value that it has in the run's setup. Of an operation or a refusal, text is its text.
 func (x *Index) Add(e *trace.Event, i int, matchesSetup bool, text string) {
+	x.followNodes(e)
 	now, ok := effectOf(e, text)
 	if !ok {
 		return
@@ -56,12 +62,15 @@ func (x *Index) Add(e *trace.Event, i int, matchesSetup bool, text string) {
 		return
 	}
 
-	x.lasting = slices.DeleteFunc(x.lasting, func(k int) bool {
-		if now.replaces(x.changes[k].effect) {
-			x.changes[k].To = e.T
-		}
-		return x.changes[k].To != notEnded
-	})
+	// A line with several nodes is one repair, even if only some of them were slow.
+	c := change{Period{e.T, notEnded}, now, i, e.ID}
+	if slices.ContainsFunc(x.lasting, func(k int) bool { return now.speedsUp(x.changes[k].effect) }) {
+		x.speedUp = c
+	}
+	x.end(e.T, func(earlier *change) bool { return now.replaces(earlier.effect) || x.isPartOfSpeedUp(earlier) })
+	if e.Kind == trace.Partition {
+		x.dormant = nil
+	}
 
 	isSetting := e.T == 0 && now.isAdjustable()
 	if isSetting {
@@ -75,16 +84,57 @@ func (x *Index) Add(e *trace.Event, i int, matchesSetup bool, text string) {
 		}
 	}
 
-	switch c := (change{Period{e.T, notEnded}, now, i, e.ID}); {
-	case isNormal:
+	switch {
+	case isNormal, x.isPartOfSpeedUp(&c), now.involves(x.removed):
 	case isSetting:
 		x.settings = append(x.settings, c)
 	case now.isInstant():
 		c.To = c.From
 		x.changes = append(x.changes, c)
 	default:
-		x.lasting = append(x.lasting, len(x.changes))
-		x.changes = append(x.changes, c)
+		x.begin(c)
+	}
+}
+
+func (x *Index) begin(c change) {
+	x.lasting = append(x.lasting, len(x.changes))
+	x.changes = append(x.changes, c)
+}
+
+// end ends the lasting changes for which isOver is true.
+func (x *Index) end(t consensus.Time, isOver func(*change) bool) {
+	x.lasting = slices.DeleteFunc(x.lasting, func(k int) bool {
+		if isOver(&x.changes[k]) {
+			x.changes[k].To = t
+		}
+		return x.changes[k].To != notEnded
+	})
+}
+
+func (x *Index) isPartOfSpeedUp(c *change) bool {
+	s := &x.speedUp
+	return c.From == s.From && c.kind == s.kind && c.subject == s.subject && c.value == s.value
+}
+
+// followNodes ends the faults of a node that is removed. A partition ends once it separates no nodes, and begins again
+// if it cuts off a node that is added.
+func (x *Index) followNodes(e *trace.Event) {
+	switch e.Kind {
+	case trace.Removed:
+		x.removed.Add(e.Node)
+		x.end(e.T, func(c *change) bool {
+			if c.kind == trace.Partition && !c.separates(x.nodes.Minus(x.removed)) {
+				x.dormant = new(*c)
+				return true
+			}
+			return c.involves(x.removed)
+		})
+	case trace.Boot:
+		x.nodes.Add(e.Node)
+		if c := x.dormant; c != nil && c.separates(x.nodes.Minus(x.removed)) {
+			c.From, x.dormant = e.T, nil
+			x.begin(*c)
+		}
 	}
 }
 
