@@ -164,6 +164,9 @@ func Record(script scenario.Script, config sim.Config, end consensus.Time, maxEv
 		case check.world.EventCount() > check.maxEvents || endedEarly:
 			return recording, errors.New("the run is too large for a recording at " + scenario.FormatSpan(check.world.Now()) +
 				": record a shorter time")
+		case !stepped && actionsBefore < len(script.Actions):
+			return recording, errors.New("the run reaches its limit before " + strconv.Quote(script.Actions[actionsBefore].String()) +
+				": move that action to an earlier time")
 		case !stepped:
 			recording.Digest = check.world.Digest()
 			return recording, recording.Validate()

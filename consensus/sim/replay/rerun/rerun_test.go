@@ -217,3 +217,11 @@ func TestEveryStepIsAnEvent(t *testing.T) {
 		}
 	}
 }
+
+// Only what people write is refused at its line, because a stored room may hold such a script.
+func TestAnActionThatALimitPreventsIsNotRecorded(t *testing.T) {
+	s := parse(t, "nodes 1\nat 1s crash n1\nat 1h restart n1\n")
+	if _, err := rerun.Record(s, config(t, &s), s.End(), 0); err == nil || !strings.Contains(err.Error(), `its limit before "at 3600s restart n1"`) {
+		t.Errorf("recorded: %v", err)
+	}
+}
