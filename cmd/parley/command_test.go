@@ -325,7 +325,7 @@ func TestBadCommands(t *testing.T) {
 		{[]string{"run", "-script", "-"}, "at 2s crash n1\nat 1s crash n2\n", 2, `standard input:2: `},
 		{[]string{"run", "-script", "-"}, strings.Repeat("# nothing\n", 1<<17), 2, "standard input: "},
 		{[]string{"run", "-script", "-"}, "at 1s request c1: \"\xff\n", 2, "save it as UTF-8"},
-		{[]string{"run", "-script", "-", "-nodes", "2"}, "nodes 3\nat 1s crash n3\n", 2, "action 1: there are 2 nodes"},
+		{[]string{"run", "-script", "-", "-nodes", "2"}, "nodes 3\nat 1s crash n3\n", 2, `:2: "at 1s crash n3": there are 2 nodes`},
 	} {
 		r := parley(c.stdin, c.args...)
 		if r.status != c.status || !strings.Contains(r.stderr, c.says) || r.stdout != "" {

@@ -32,6 +32,14 @@ type Tier struct {
 	Duties     Duty
 }
 
+// NameFor returns what a number of the tier's nodes are called.
+func (t *Tier) NameFor(count int) string {
+	if count == 1 {
+		return t.Name
+	}
+	return t.Plural
+}
+
 // HasFixedTiers reports whether a node's ID determines what kind of node it is.
 func (p *Protocol) HasFixedTiers() bool { return len(p.Tiers) > 0 && p.Tiers[0].Size > 0 }
 

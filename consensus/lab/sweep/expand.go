@@ -32,6 +32,7 @@ type plan struct {
 	random      consensus.Rand
 	protocol    *spec.Protocol // nil until a line names a known engine
 	nodeCount   int            // 0 until a line sets it; see nodes
+	hostCount   int            // likewise
 	regionCount int
 }
 
@@ -240,9 +241,9 @@ func (p *plan) addPartialFault(text string, sourceLine int) error {
 // nodes returns the size of the cluster, according to the lines so far.
 func (p *plan) nodes() int {
 	if p.protocol != nil && p.protocol.HasFixedTiers() {
-		return cmp.Or(p.nodeCount, p.protocol.UsualNodes())
+		return cmp.Or(p.nodeCount, p.hostCount, p.protocol.UsualNodes())
 	}
-	return cmp.Or(p.nodeCount, scenario.Defaults().Nodes)
+	return cmp.Or(p.nodeCount, p.hostCount, scenario.Defaults().Nodes)
 }
 
 // addScriptLine adds a line of the script, and remembers the engine and the number of nodes. A line that names a
@@ -251,6 +252,9 @@ func (p *plan) addScriptLine(line string, sourceLine int) {
 	words := strings.Fields(line)
 	if count, err := strconv.Atoi(words[len(words)-1]); words[0] == "nodes" && err == nil {
 		p.nodeCount = min(count, consensus.NodesMax)
+	}
+	if words[0] == "hosts" {
+		p.hostCount = min(len(words)-1, consensus.NodesMax)
 	}
 	if words[0] == "engine" && len(words) > 1 {
 		p.protocol = p.sweep.knownNames.Protocol(words[1])

@@ -403,3 +403,12 @@ func TestAControllerIsTheLastFollower(t *testing.T) {
 		t.Errorf("there is no %q in\n%s", want, script.String())
 	}
 }
+
+func TestRegionsCoverOneNodeForEachHost(t *testing.T) {
+	for lines, want := range map[string]int{"hosts a b c": 3, "hosts a b c d e f g": 7, "nodes 4\nhosts a b": 4} {
+		s := scriptOf(t, parse(t, lines+"\nregions 2 latency 30ms\nfor 1s\nmeasure commit\n"), 0)
+		if links := 2 * (want / 2) * (want - want/2); s.Setup.Nodes != want || len(s.Actions) != links {
+			t.Errorf("%s: %d nodes and %d slow links, want %d and %d", lines, s.Setup.Nodes, len(s.Actions), want, links)
+		}
+	}
+}

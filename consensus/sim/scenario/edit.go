@@ -19,8 +19,13 @@ func Edit(text string, change func(*Script)) string {
 	}
 	change(&p.script)
 	edited, defaults := p.script.String(), Defaults()
+
 	// Other algorithms may have their own defaults for these settings, and only a catalog knows them.
-	for _, line := range []string{"machine " + defaults.Machine, "nodes " + strconv.Itoa(defaults.Nodes)} {
+	defaultLines := []string{"machine " + defaults.Machine}
+	if len(p.script.Setup.Hosts) == 0 {
+		defaultLines = append(defaultLines, "nodes "+strconv.Itoa(defaults.Nodes))
+	}
+	for _, line := range defaultLines {
 		setting, _, _ := strings.Cut(line, " ")
 		if _, isSet := p.settingLines[setting]; !isSet && AlgorithmOf(text) != defaults.Engine {
 			edited = strings.Replace(edited, "\n"+line+"\n", "\n", 1)

@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -34,6 +35,15 @@ func (s *Setup) checkHosts() error {
 		}
 	}
 	return nil
+}
+
+// tierOrderText returns a phrase for fixed tiers: "controller (1), then brokers (1 or more)".
+func tierOrderText(tiers []spec.Tier) string {
+	first := &tiers[0]
+	if len(tiers) == 1 {
+		return phrase.Format("{1} (1 or more)", first.Plural)
+	}
+	return phrase.Format("{1} ({2}), then {3}", first.NameFor(first.Size), first.Size, tierOrderText(tiers[1:]))
 }
 
 func isHostWord(name string) bool {

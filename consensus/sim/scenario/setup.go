@@ -221,8 +221,8 @@ func (p *parser) finishSetup() error {
 		return nil
 	}
 	p.setupDone = true
-	if _, isSet := p.settingLines["nodes"]; !isSet && p.protocol != nil {
-		p.script.Setup.Nodes = cmp.Or(p.protocol.UsualNodes(), p.script.Setup.Nodes)
+	if err := p.chooseNodeCount(); err != nil {
+		return err
 	}
 	if _, isSet := p.settingLines["machine"]; !isSet && p.protocol != nil {
 		p.script.Setup.Machine = DefaultMachine(p.protocol)
@@ -244,6 +244,29 @@ func (p *parser) finishSetup() error {
 		return err
 	}
 	return p.buildDisks()
+}
+
+// chooseNodeCount takes the size of the cluster from the first that gives one: the catalog, the line "nodes", the line
+// "hosts", and the algorithm.
+func (p *parser) chooseNodeCount() error {
+	setup := &p.script.Setup
+	_, hasLine := p.settingLines["nodes"]
+
+	switch {
+	case p.catalog != nil && p.catalog.NodeCount > 0:
+		setup.Nodes = p.catalog.NodeCount
+		delete(p.settingLines, "nodes") // An error must not blame a line that has no effect.
+	case hasLine:
+	case len(setup.Hosts) > 0:
+		setup.Nodes = len(setup.Hosts)
+		if p.protocol != nil && setup.Nodes < p.protocol.NodesMin() {
+			return p.errorAtSetting("hosts", phrase.Format("{1} needs at least {2} hosts, in this order: {3}",
+				p.protocol.Title, p.protocol.NodesMin(), tierOrderText(p.protocol.Tiers)))
+		}
+	case p.protocol != nil:
+		setup.Nodes = cmp.Or(p.protocol.UsualNodes(), setup.Nodes)
+	}
+	return nil
 }
 
 // validateSetup does the checks that need no catalog. The only actions so far are the parameters of single nodes and links.

@@ -87,6 +87,8 @@ type Catalog struct {
 	DecodeDisk func(engine string, disk []byte) spec.Disk
 	// CheckArguments returns an error if a state machine cannot parse a command's arguments. Only CheckHandwritten needs it.
 	CheckArguments func(info *consensus.CommandInfo, command string) error
+	// NodeCount, if positive, takes the place of a script's line "nodes", whether or not it has one.
+	NodeCount int
 }
 
 // Protocol returns the current epoch of the algorithm with this name, or nil.
@@ -315,8 +317,12 @@ func (p *parser) parseAndAddAction(at consensus.Time, s scanner) error {
 	return p.addAction(a)
 }
 
-// addAction adds an action, unless there are too many.
+// addAction adds an action, unless there are too many, or it could never happen.
 func (p *parser) addAction(a Action) error {
+	if p.isHandwritten && a.At == RunMax {
+		return phrase.Errorf("nothing happens from {1} on, because a run lasts at most an hour; move the action to an earlier time",
+			p.script.Setup.FormatExact(RunMax))
+	}
 	if len(p.script.Actions) == ActionsMax {
 		return phrase.Errorf("a script can have at most {1} actions", ActionsMax)
 	}

@@ -101,7 +101,7 @@ func (p *parser) unknownCommandError(current *consensus.MachineInfo, command str
 
 // CheckHandwritten finds the mistakes that ParseFor allows so that links with them still open: a request that the state
 // machine cannot parse, a comma in a name, a comment after names or a log, a character that overrides the direction of
-// text, and log lines that break CheckSameCommand. An error is an *Error.
+// text, an action at RunMax, and log lines that break CheckSameCommand. An error is an *Error.
 func CheckHandwritten(text string, catalog Catalog) error {
 	return CheckHandwrittenOn(text, catalog, "")
 }
