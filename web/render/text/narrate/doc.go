@@ -8,6 +8,7 @@
 //	violation.go     violated guarantees; trap.go: plugin crashes; incident.go: the latest thing that went wrong
 //	downtime.go      outages; setup.go: the settings that may explain them; fault.go: the labels of faults
 //	hosts.go         the hosts of the nodes that a finding names
+//	premises.go      the tiers of hosts, and faults without requests
 //	notice.go        the downtime that the page reports
 //	byzantine.go     lies, and whether the cluster tolerates them
 //	service.go       paused clients and the external service
