@@ -82,3 +82,48 @@ func TestExtendedALongRunIsWhole(t *testing.T) {
 	}
 	p.Wait(`document.querySelector(".card")?.textContent.includes("Three.")`)
 }
+
+// TestExtendedAClickInTheOverviewKeepsItsTotal follows the total from a laptop to the phone that gets its link.
+func TestExtendedAClickInTheOverviewKeepsItsTotal(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	const (
+		notice = `.notice[data-kind="incident"] p`
+		cursor = `Number(document.querySelector("[data-testid=scrubber]")?.getAttribute("aria-valuenow"))`
+	)
+
+	p := Open(t, "/")
+	p.Size(1366, 650)
+	p.Wait(ready)
+	p.drop(filepath.Join(Top(), "internal/e2e/testdata/a-brokers-update.txt"))
+	p.WaitText(notice, "An outage lies ahead")
+
+	p.share()
+	p.Click("#share-whole")
+	p.Wait(`document.querySelector("#share-link")?.value.endsWith("&show=overview")`)
+	p.Click("#share-close")
+	p.WaitText(notice, "for 1 min")
+	p.WaitText(notice, "Only 1 in sync")
+	total := p.Text(notice)
+
+	at := Eval[[2]float64](p, `(b => [b.left + b.width * .45, b.bottom - 70])(document.querySelector("#timeline").getBoundingClientRect())`)
+	p.ClickAt(at[0], at[1])
+	p.Wait(cursor + ` > 30000 && ` + cursor + ` < 90000`)
+	p.WaitText(notice, total)
+
+	p.Reload()
+	p.WaitFor(`#whole-run[aria-pressed="true"]`)
+	p.WaitText(notice, total)
+
+	p.share()
+	_, link, _ := strings.Cut(p.value("#share-link"), "#")
+	p.Leave()
+
+	phone := New(t, Serve(t))
+	phone.Size(390, 664)
+	phone.Go("/#" + link)
+	phone.WaitText(notice, total)
+	phone.WaitText(`.notice[data-kind="title"]`, "Writes fail during a broker's update")
+	phone.Wait(cursor + ` > 30000 && ` + cursor + ` < 90000`)
+	phone.Wait(`(box => box.height > 120 && box.bottom <= innerHeight)(document.querySelector("#timeline").getBoundingClientRect())`)
+}

@@ -45,6 +45,11 @@ func newNotices(p *page.Page) (list []Notice) {
 		})
 	}
 
+	// On a phone, the overview takes the place of the title and the buttons below the cluster.
+	if p.Narrow && p.Timeline.ShowsWholeRun() && p.Share.Title != "" {
+		list = append(list, Notice{Kind: "title", AriaRole: "note", Text: texts.Say(p.Share.Title)})
+	}
+
 	hasIncident := false
 	for _, s := range p.Player.Sides {
 		if !s.HasRun() {
@@ -120,13 +125,14 @@ func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 	incident, hasIncident := p.Reminder(s)
 	// The headline reports a loss that the design allows. On a phone, saying it again would take a third of the picture.
 	isBrief := p.Narrow && hasIncident && isAlarming && narrate.IsAllowedLoss(&s.Run, s.Cursor, violation)
+	isSummedUp := hasIncident && p.Timeline.ShowsWholeRun() // an alarm would come and go with the cursor
 	switch offer := p.Replay.Offer(); {
 	case offer != nil && s == p.Side() && incident.T <= offer.At:
 		return Notice{
 			Kind: "replay", AriaRole: "status", Text: texts.Get("whatif.offer"),
 			ButtonLabel: texts.Get("whatif.offer.do"), Do: p.WhatIf.TryOffer, CanClose: true, Close: p.Replay.DeclineOffer,
 		}, true
-	case isAlarming && !isBrief:
+	case isAlarming && !isBrief && !isSummedUp:
 		notice = violationNotice(p, s, violation)
 	case hasIncident:
 		notice = Notice{

@@ -24,13 +24,13 @@ func (p *Page) OffersWhatIf(s *player.Side) bool {
 }
 
 // LastIncident returns what last went wrong on a side. Downtime counts only in the playground, and only if safety is intact.
-// Beside the overview of the whole run, it is summed up as in the story.
+// Beside the overview of the whole run, it sums up all that the overview shows, wherever the cursor is.
 func (p *Page) LastIncident(s *player.Side) (incident narrate.Incident, ok bool) {
-	switch incident, ok = narrate.LastIncident(&s.Run, s.Cursor); {
-	case ok || !p.OffersWhatIf(s):
-	case p.Timeline.ShowsWholeRun():
-		incident, ok = narrate.FirstFinding(&s.Run, s.Cursor)
-	default:
+	if p.OffersWhatIf(s) && p.Timeline.ShowsWholeRun() {
+		return narrate.FirstFinding(&s.Run, s.Run.CursorAt(p.Player.End()))
+	}
+
+	if incident, ok = narrate.LastIncident(&s.Run, s.Cursor); !ok && p.OffersWhatIf(s) {
 		incident, _, ok = narrate.LastDowntime(&s.Run, s.Cursor)
 	}
 	return incident, ok
@@ -50,6 +50,24 @@ func (p *Page) Headline(s *player.Side) string {
 // OffersWholeRun reports whether a notice leads to the overview: the run is long enough for one, and it is not shown yet.
 func (p *Page) OffersWholeRun(s *player.Side) bool {
 	return p.OffersWhatIf(s) && timeline.IsOverviewSpan(&s.Run, p.RunEnd()) && !p.Timeline.ShowsWholeRun()
+}
+
+// OffersToShareWholeRun reports whether the dialog that shares one moment also offers the overview, because something goes
+// wrong in the run.
+func (p *Page) OffersToShareWholeRun() bool {
+	s := p.Share.Side()
+	if !p.OffersWholeRun(s) {
+		return false
+	}
+	_, ok := narrate.FirstFinding(&s.Run, s.Run.CursorAt(min(p.RunEnd(), p.Player.ComputedEnd())))
+	return ok
+}
+
+// ShareWholeRun shows the whole run, and shares that instead.
+func (p *Page) ShareWholeRun() {
+	p.FocusSide(p.Share.SideIndex)
+	p.Timeline.ShowWholeRun()
+	p.ToggleShareRun()
 }
 
 // Forecast returns a sentence about an incident that lies ahead in a long run, such as a script that was just opened, or "".

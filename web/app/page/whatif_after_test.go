@@ -37,7 +37,8 @@ func TestARowIsTheVisitorsOwnRunWithOneChange(t *testing.T) {
 		before, look, moment := p.Scripts()[0], p.Share.Look, p.Moment()
 
 		p.Acted(func() { choosePreVote(p) })
-		pagetest.Expect(t, "the script", p.Scripts()[0], strings.Replace(before, "pre-vote 0", "pre-vote 1", 1))
+		change := strings.NewReplacer("pre-vote 0", "pre-vote 1", "Our outage", "What if (PreVote: on): Our outage")
+		pagetest.Expect(t, "the script", p.Scripts()[0], change.Replace(before))
 		pagetest.Expect(t, "the look", p.Share.Look, look)
 		pagetest.Expect(t, "the overview is shown", p.Timeline.ShowsWholeRun(), true)
 		pagetest.Expect(t, "the moment", p.Moment(), moment)
@@ -92,5 +93,5 @@ func TestARowDropsTheCaptionsOfABuiltInScenario(t *testing.T) {
 	p := atEndOf(t, "kafka-minimum-one")
 	p.Acted(askWhatIf(p).Rows[1].Play)
 	pagetest.Expect(t, "the captions, which tell of the loss", len(p.Player.Markers), 0)
-	pagetest.Expect(t, "the title", p.Share.Title, "")
+	pagetest.Expect(t, "the title", p.Share.Title, "What if (min.insync.replicas: 2)")
 }

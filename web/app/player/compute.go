@@ -53,6 +53,15 @@ func (p *Player) Compute(until consensus.Time, then func()) {
 	p.ContinueComputing()
 }
 
+// ComputeAlso has the runs computed up to a moment. Unlike Compute, it keeps whatever waits for a computation.
+func (p *Player) ComputeAlso(until consensus.Time) {
+	if c := p.computation; c != nil {
+		p.Compute(max(until, c.until), c.then)
+	} else {
+		p.Compute(until, func() {})
+	}
+}
+
 // HasComputed reports whether a moment can be shown.
 func (p *Player) HasComputed(t consensus.Time) bool {
 	return p.allSides(func(s *Side) bool { return s.Head.Time >= t || s.Head.State == frame.Idle })

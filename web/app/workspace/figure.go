@@ -105,7 +105,7 @@ func (w *Workspace) followEditor() share.EditHandler {
 
 // withCaptions returns the version, paused, with the title and the captions of a recording of its run.
 func (v Version) withCaptions(rec *replay.Recording) Version {
-	v.Goal = &player.Goal{Cursor: v.Goal.Cursor, Frontier: max(v.Goal.Frontier, rec.End)}
+	v.Goal = &player.Goal{Cursor: v.Goal.Cursor, Frontier: max(v.Goal.Frontier, rec.End), WholeRun: v.Goal.WholeRun}
 
 	isChanged := false
 	script := scenario.Edit(v.Scripts[0], func(s *scenario.Script) {

@@ -197,7 +197,7 @@ func TestStoredVersionWithoutALookOpens(t *testing.T) {
 	const line = `"nodes 3\n"	""	"flow"	"5"	"7"	"2"	"no"	"s=raft-leader-crash"`
 	v, ok := workspace.DecodeVersion(line)
 	pagetest.Expect(t, "the line is read", ok, true)
-	pagetest.Expect(t, "the version", v.Encode(), line+"\t\"\"")
+	pagetest.Expect(t, "the version", v.Encode(), line+"\t\"\"\t\"\"")
 }
 
 func TestAFigureOfAComparisonKeepsItsEdits(t *testing.T) {

@@ -3,6 +3,7 @@ package workspace
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/lab/whatif/result"
@@ -188,17 +189,39 @@ func (r *Replay) PlayRow(side int, row result.Row) {
 }
 
 // scriptOf returns the script of a row, without the length that the table was asked to cover. The title and the captions
-// of a built-in scenario are left out too, because they tell of the failure.
+// of a built-in scenario are left out too, because they tell of the failure. The title names the change, so that no picture,
+// file or link passes for the original.
 func (r *Replay) scriptOf(side int, row result.Row) string {
+	original := r.ws.Player.Sides[side].Script
 	return scenario.Edit(row.Script, func(s *scenario.Script) {
-		s.Duration = lengthOf(r.ws.Player.Sides[side].Script)
+		s.Duration = lengthOf(original)
+		isChanged := setupOf(s.String()) != setupOf(original) || !slices.EqualFunc(s.Actions, scenario.ActionsOf(original), isSameAction)
+
 		if o := r.ws.Share.Origin(); o != nil && o.Scenario() != "" {
 			s.Markers = nil
 			if s.Title == o.Title {
 				s.Title = ""
 			}
 		}
+		if isChanged && side == 0 { // only the first side has a title
+			s.Title = titleOfReplay(texts.Sentence(row.Label), texts.Say(s.Title))
+		}
 	})
+}
+
+func isSameAction(a, b scenario.Action) bool { return a.String() == b.String() }
+
+// titleOfReplay puts a change in front of a title, where it survives the limits of a title and of a file's name.
+func titleOfReplay(change, original string) string {
+	title := texts.Get("whatif.run-title", "change", strings.ReplaceAll(change, "\n", ", "))
+	if original != "" {
+		title = texts.Get("list.value", "name", title, "value", original)
+	}
+
+	if len(title) > scenario.TitleMax {
+		return strings.ToValidUTF8(title[:scenario.TitleMax-len("…")], "") + "…"
+	}
+	return title
 }
 
 // lengthOf returns the time of a script's line "for", or 0.

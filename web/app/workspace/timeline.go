@@ -63,7 +63,10 @@ func (d *Timeline) leaveWholeRun() {
 }
 
 // ShowsWholeRun reports whether the timeline is visible, and covers all of the run that the visitor can jump to.
-func (d *Timeline) ShowsWholeRun() bool { return d.isWhole && d.ws.IsPanelVisible(TabTimeline) }
+// Lessons and figures have no such view, because it would give away what happens next.
+func (d *Timeline) ShowsWholeRun() bool {
+	return d.isWhole && d.ws.Traits().HasSidePanel && d.ws.IsPanelVisible(TabTimeline)
+}
 
 // ShowsOverview reports whether the timeline is visible, and shows the whole run or an overview of some of it.
 func (d *Timeline) ShowsOverview() bool {
@@ -88,7 +91,6 @@ func (d *Timeline) ShowWholeRun() {
 
 	if !w.Traits().IsInRoom {
 		w.Pause()
-		w.Player.ExtendHorizon(w.RunEnd())
 		w.Playback.JumpTo(w.RunEnd())
 	} else if !w.Playback.IsLive() { // A pause would stop every tab.
 		w.Playback.GoLive()
@@ -104,7 +106,7 @@ func (d *Timeline) openFromLink() {
 	}
 }
 
-// open makes the timeline visible, with the range of the whole run.
+// open makes the timeline visible, with the range of the whole run, and has all of that computed.
 func (d *Timeline) open() {
 	w := d.ws
 	d.isWhole = true
@@ -112,6 +114,11 @@ func (d *Timeline) open() {
 		w.ShowTab(TabTimeline)
 	} else if w.VisibleFolds().Timeline {
 		w.ToggleTimeline()
+	}
+
+	if !w.Traits().IsInRoom {
+		w.Player.ExtendHorizon(w.RunEnd())
+		w.Player.ComputeAlso(w.RunEnd())
 	}
 }
 

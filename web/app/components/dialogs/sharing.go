@@ -14,6 +14,7 @@ type Sharing struct {
 	*page.Page
 	Heading          string
 	Description      string
+	WholeRunOffer    string // says that only one moment of an incident is shared; "" hides the button that shares all of it
 	SideNote         string // says which run of a comparison is offered; "" if there is only one
 	EngineFileNote   string // explains that the receiver needs the file of a plugin
 	Rows             []ShareRow
@@ -87,6 +88,9 @@ func (c *Sharing) fillRun(p *page.Page) {
 		c.Description = texts.Join(c.Description, texts.Get("share.at-step", "n", strconv.Itoa(w.Step)))
 	}
 
+	if p.OffersToShareWholeRun() {
+		c.WholeRunOffer = texts.Get("share.whole.says", "time", side.Run.Setup.FormatMoment(p.Player.T()))
+	}
 	if side.HasPlugin() {
 		c.EngineFileNote = texts.Get("share.needs-file", "name", side.FileName)
 		if p.EngineDialog.RunsExampleEngine() {

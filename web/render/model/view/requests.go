@@ -239,3 +239,8 @@ func (run *Run) LastResponder(eventCount int) consensus.NodeID {
 	}
 	return consensus.None
 }
+
+// HasRequests reports whether a client has made a request before the cursor.
+func (run *Run) HasRequests(at Cursor) bool {
+	return len(run.Index.Requests) > 0 && int(run.Index.Requests[0].InvokeEvent) < at.Events
+}

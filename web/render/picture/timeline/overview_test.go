@@ -163,3 +163,29 @@ func BenchmarkOverviewOfTenMinutes(b *testing.B) {
 		})
 	}
 }
+
+func TestOnlyTheCursorOfTheWholeRunMoves(t *testing.T) {
+	run := scenetest.Simulate(t, outageScript, 14*second)
+
+	for _, span := range []consensus.Time{2 * second, 12 * second} { // single messages, and an overview
+		shapesAt := func(at consensus.Time) []display.Shape {
+			s := overviewScene(run, at, span)
+			s.Frontier, s.ShowsWholeRun = span, true
+			return scenetest.Shapes(t, newTimeline(), 900, 400, s)
+		}
+
+		early, late := shapesAt(span/10), shapesAt(span/2)
+		if len(early) != len(late) {
+			t.Fatalf("over %v, there are %d shapes, and then %d", span, len(early), len(late))
+		}
+		changeCount := 0
+		for i := range early {
+			if fmt.Sprint(early[i]) != fmt.Sprint(late[i]) {
+				changeCount++
+			}
+		}
+		if changeCount != 1 {
+			t.Errorf("over %v, %d shapes change, want only the cursor", span, changeCount)
+		}
+	}
+}

@@ -55,12 +55,11 @@ func headingOf(s *view.Scene) (heading []string) {
 	findings := run.Findings(s.TimelineStart, s.Cursor)
 	sentences := append(narrate.DescribeIncidents(run, s.Cursor), narrate.DescribeFindings(run, s.Cursor, findings)...)
 	switch {
-	case len(sentences) > 0:
-	case !isOverview(s) && s.Cutoff == "":
+	case len(sentences) == 0 && !isOverview(s) && s.Cutoff == "":
 		return nil
-	case len(run.Index.Requests) == 0:
-		sentences = []string{run.Lang.Get(noRequests)}
-	default:
+	case !run.HasRequests(s.Cursor):
+		sentences = append(sentences, run.Lang.Get(noRequests))
+	case len(sentences) == 0:
 		sentences = []string{run.Lang.Get(noOutage)}
 	}
 

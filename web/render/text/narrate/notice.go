@@ -46,13 +46,28 @@ func longFindings(all view.Findings) view.Findings {
 	return slices.DeleteFunc(all, func(f availability.Finding) bool { return !f.IsLong })
 }
 
-// FirstFinding returns the sentence with which the story of the run up to the cursor begins, if it has any findings.
+// FirstFinding returns the sentences with which a picture of the run up to the cursor begins: the first about its safety,
+// the first about its availability, and the cause of its longest outage. ok is false if nothing went wrong.
 func FirstFinding(run *view.Run, at view.Cursor) (first Incident, ok bool) {
-	findings := run.Findings(0, at)
-	if len(findings) == 0 {
-		return Incident{}, false
+	if sentences := DescribeIncidents(run, at); len(sentences) > 0 {
+		first, _ = LastIncident(run, at)
+		first.Text = sentences[0]
 	}
-	return Incident{T: findings[0].From, Text: run.Lang.Sentence(findings.Line(&run.Setup, findings[0].Kind))}, true
+
+	findings := run.Findings(0, at)
+	if first.Text == "" && len(findings) > 0 {
+		first.T = findings[0].From
+	}
+
+	count := 1
+	if Cause(run, findings.Longest()) != "" {
+		count++
+	}
+	sentences := DescribeFindings(run, at, findings)
+	for _, sentence := range sentences[:min(count, len(sentences))] {
+		first.Text = run.Lang.Join(first.Text, sentence)
+	}
+	return first, first.Text != ""
 }
 
 // DowntimeAhead returns a sentence about a long outage or a deposition between a moment and the end of a run, or "".
