@@ -83,7 +83,7 @@ func TestAnOverviewIgnoresWhatFollowsTheCursor(t *testing.T) {
 func TestAnOverviewShowsWhatExplainsTheOutage(t *testing.T) {
 	const load = "clients 4\npace 20/s\n"
 	for script, wants := range map[string][]string{
-		outageScript: {"No write was served for", "N3 → N2 cut", "N2 → N1: Loss = 50%", "partition N1 | N2 N3", "leader, term 1", "paused", "down"},
+		outageScript: {"No service for 7.1 s", "N3 → N2 cut", "N2 → N1: Loss = 50%", "partition N1 | N2 N3", "leader, term 1", "paused", "down"},
 		load + "preset etcd\noption pre-vote off\nat 3s latency 200ms": {"“etcd defaults”, PreVote = off", "slow responses, up to"},
 		load + "nodes 3\nat 10ms timeout n1\nat 1s add n4\nat 2s operator: add-voter n4\nat 4s remove n2\nat 5s cut n1 > n3": {
 			"added", "operator: Add as a voter (N4)", "gone for good",
