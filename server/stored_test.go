@@ -69,18 +69,41 @@ func TestStoredLessonsOpen(t *testing.T) {
 	}
 }
 
+// The folder has a room of Redis that was paused after it had lost writes. Commit 48fb80b80 reported only those that no later
+// write had replaced, so its record counts fewer events. Never change these files.
+func TestStoredLossyRoomOpens(t *testing.T) {
+	const folder = "testdata/stored/48fb80b80"
+	seen := readSeenRoom(t, folder)
+	v := enterStoredRoom(t, serveStored(t, folder), seen.ID, seen.Tokens[0], func(v *bot.View) bool {
+		return v.Room.Restarted || trace.Digest(v.Head.Digest).String() == seen.Digest
+	})
+
+	expectStored(t, "the run begins again", v.Room.Restarted, false)
+	world, err := v.Replay()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, events := world.Drain()
+	expectStored(t, "the digest", trace.Digest(0).AddAll(events).String(), seen.Digest)
+}
+
 // enterStoredResults enters the only room of a fixture as an owner, and waits for its results.
 func enterStoredResults(t *testing.T, folder string) bot.View {
+	t.Helper()
+	seen := readSeenRoom(t, folder)
+	return enterStoredRoom(t, serveStored(t, folder), seen.ID, seen.OwnerKey, func(v *bot.View) bool { return v.Results.Run != 0 })
+}
+
+func readSeenRoom(t *testing.T, folder string) (seen seenRoom) {
 	t.Helper()
 	content, err := os.ReadFile(folder + "/data-seen.json")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var seen seenRoom
 	if err := json.Unmarshal(content, &seen); err != nil {
 		t.Fatal(err)
 	}
-	return enterStoredRoom(t, serveStored(t, folder), seen.ID, seen.OwnerKey, func(v *bot.View) bool { return v.Results.Run != 0 })
+	return seen
 }
 
 // serveStored starts the program on a copy of a fixture's data folder, and returns its URL.

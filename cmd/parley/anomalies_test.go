@@ -57,7 +57,7 @@ func TestRunReportsWritesThatNobodyReads(t *testing.T) {
 		{split + "at 1.5s heal all\n", "lost", statusViolated},
 		{wiped, "lost", statusViolated},
 	} {
-		for format, want := range map[string]string{"text": "\n# writes: 1 %s\n", "story": "\nWrites: 1 %s", "json": `"%s":1,`} {
+		for format, want := range map[string]string{"text": "\n# writes: 1 %s", "story": "\nWrites: 1 %s", "json": `"%s":1,`} {
 			parley(c.script, "run", "-script", "-", "-format", format).mustMatch(t, c.status, fmt.Sprintf(want, c.fate))
 		}
 	}

@@ -3,7 +3,8 @@
 // checks primary-backup. They only read the events of a trace and never call an engine. So they work with any engine,
 // even a plugin. A node "notes" a change when its engine reports it as a consensus.Note, which becomes an event of the trace.
 //
-//	account.go    Account, for the confirmed writes of any algorithm; holders.go, hints.go and hidden.go: where their copies are;
+//	account.go    Account, for the confirmed writes of any algorithm; fate.go: what became of one;
+//	              holders.go, hints.go and hidden.go: where their copies are;
 //	              expiry.go: how long they matter; appointments.go: which primary must have them
 //	check.go      Checker; raft.go: the rules of Raft that it checks
 //	slots.go      Slots, for algorithms that decide each slot independently

@@ -100,7 +100,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 79
+const Version = 80
 
 // Partial is a bit of the request number. It is set in each frame of an answer that more frames follow. The first frame
 // without it ends the answer, whatever its type, and whether it comes from a worker or from a room.

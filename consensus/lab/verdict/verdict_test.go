@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
 )
 
@@ -51,17 +52,18 @@ func TestOf(t *testing.T) {
 	}{
 		{"nothing", Evidence{Probe: probe(recovery.Works)}, "ok ok ok ok", Passed},
 		{"no linearizability", Evidence{Protocol: appends}, "ok - ok -", Passed},
-		{"an allowed loss", Evidence{Violations: []Violation{{Invariant: expected}}, Lost: 1}, "allowed ok allowed -", Failed},
-		{"a loss after a bug", Evidence{Violations: []Violation{{Invariant: guaranteed}, {Invariant: expected}}, Lost: 1}, "failed ok failed -", Failed},
-		{"a loss without an invariant", Evidence{Protocol: safe, Lost: 1, Uncertain: 1}, "ok ok failed -", Failed},
+		{"an allowed loss", Evidence{Violations: []Violation{{Invariant: expected}}, WorstFate: trace.FateLost}, "allowed ok allowed -", Failed},
+		{"a loss after a bug", Evidence{Violations: []Violation{{Invariant: guaranteed}, {Invariant: expected}}, WorstFate: trace.FateLost}, "failed ok failed -", Failed},
+		{"a loss without an invariant", Evidence{Protocol: safe, WorstFate: trace.FateLost}, "ok ok failed -", Failed},
 		{"an invariant out of range", Evidence{Protocol: safe, Violations: []Violation{{}}}, "failed ok ok -", Failed},
-		{"a missing write", Evidence{Missing: 1}, "ok ok allowed -", Passed},
-		{"an uncertain write", Evidence{Missing: 1, Uncertain: 1}, "ok ok unknown -", Unknown},
+		{"a loss of replaced writes", Evidence{WorstFate: trace.FateConfirmed, Lost: 9}, "ok ok ok -", Passed},
+		{"a missing write", Evidence{WorstFate: trace.FateMissing}, "ok ok allowed -", Passed},
+		{"an uncertain write", Evidence{WorstFate: trace.FateUncertain}, "ok ok unknown -", Unknown},
 		{"a stale local read", Evidence{History: history("", local)}, "ok allowed ok -", Passed},
 		{"and unchecked responses", Evidence{History: history("why", local)}, "ok unknown ok -", Unknown},
 		{"an allowed stale read", Evidence{History: history("why", stale, local)}, "ok allowed ok -", Failed},
 		{"an invented value", Evidence{Protocol: safe, History: history("", invented, stale)}, "ok failed ok -", Failed},
-		{"a stall", Evidence{Uncertain: 1, Probe: probe(recovery.Stalled)}, "ok ok unknown failed", Failed},
+		{"a stall", Evidence{WorstFate: trace.FateUncertain, Probe: probe(recovery.Stalled)}, "ok ok unknown failed", Failed},
 		{"an allowed stall", Evidence{Probe: probe(recovery.Allowed)}, "ok ok ok allowed", Passed},
 		{"a violation in the copy", Evidence{Probe: recovery.Verdict{Outcome: recovery.Allowed, Violation: "x"}}, "ok ok ok failed", Failed},
 		{"a spent probe", Evidence{Probe: probe(recovery.Unknown)}, "ok ok ok unknown", Unknown},
