@@ -189,3 +189,22 @@ func TestOnlyTheCursorOfTheWholeRunMoves(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRedLineIsAtTheFirstLoss(t *testing.T) {
+	const script = "engine redis\noption down-after-milliseconds 500\noption failover-timeout 2000\nclients 3\npace 10/s\n" +
+		"at 1s partition n4\nat 3s heal all\nat 10s crash n4 n5 n6\n"
+	run := scenetest.Simulate(t, script, 12*second)
+
+	redLine := func(at consensus.Time) (x float64) {
+		s := overviewScene(run, at, 12*second)
+		for _, shape := range scenetest.Shapes(t, newTimeline(), 900, 400, s) {
+			if shape.Op == display.OpLine && shape.Style.Width == 2 && shape.Operands[3]-shape.Operands[1] > 200 {
+				x = shape.Operands[0]
+			}
+		}
+		return x
+	}
+	if first, last := redLine(9*second), redLine(12*second); first == 0 || last != first {
+		t.Errorf("the second loss moves the line from %v to %v", first, last)
+	}
+}
