@@ -23,7 +23,7 @@ func TestTheStoryAndThePictureBeginWithTheLoss(t *testing.T) {
 			"394 confirmed writes are lost. They were confirmed between 17:20:30 and 17:22:31, and the first was undone at 17:22:32.", 3},
 		"only replaced writes": {strings.Replace(isolated, "nodes 6", "option min-replicas-to-write 1\nnodes 6", 1),
 			"33 confirmed writes are lost. They were confirmed between 17:20:30 and 17:20:39, and the first was undone at 17:22:32. " +
-				"Later writes have replaced them all, so this loss counts as no violation.", 3},
+				"Later writes have replaced them all.", 3},
 		"a split brain that lasts": {strings.Replace(isolated, "at 17:22:30 heal all", "", 1),
 			"696 confirmed writes are missing. They were confirmed between 17:20:30 and 17:24:00, and the first was undone at 17:20:35.", 0},
 		"a primary that returns empty": {findingsScript(t, "a-primary-returns-empty"),
