@@ -36,7 +36,7 @@ func TestTheStoryAndThePictureBeginWithTheLoss(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := parley(c.script, "run", "-format", "story", "-")
-			if first := strings.Split(r.stdout, "\n")[3]; !strings.HasPrefix(first, c.want) || r.status != c.status {
+			if first := strings.Split(r.stdout, "\n\n")[1]; !strings.HasPrefix(first, c.want) || r.status != c.status {
 				t.Errorf("the status is %d, and the story begins with %q, want %d and %q", r.status, first, c.status, c.want)
 			}
 
@@ -46,6 +46,19 @@ func TestTheStoryAndThePictureBeginWithTheLoss(t *testing.T) {
 				t.Errorf("the picture's heading begins with %q, want %q", first, c.want)
 			}
 		})
+	}
+}
+
+func TestThePictureGivesTheFirstAndTheLastOfARepeatedViolation(t *testing.T) {
+	t.Parallel()
+	texts := pictureTexts(t, findingsScript(t, "slow-commands-cause-failovers"))
+	for _, want := range []string{
+		"“Durability” violated at 09:07:06, and for the last time at 09:13:06.",
+		"Wrong response at 09:07:06, and for the last time at 09:13:06.",
+	} {
+		if !slices.Contains(texts, want) {
+			t.Errorf("the picture lacks %q: %q", want, texts)
+		}
 	}
 }
 
