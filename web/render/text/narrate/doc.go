@@ -6,6 +6,7 @@
 //	feed.go          the lines around the cursor; refusal.go: the latest refusal
 //	announcement.go  what a screen reader says after a step
 //	violation.go     violated guarantees; trap.go: plugin crashes; incident.go: the latest thing that went wrong
+//	loss.go          the confirmed writes that are absent
 //	downtime.go      outages; setup.go: the settings that may explain them; fault.go: the labels of faults
 //	hosts.go         the hosts of the nodes that a finding names
 //	premises.go      the tiers of hosts, and faults without requests
