@@ -208,3 +208,14 @@ func TestTheRedLineIsAtTheFirstLoss(t *testing.T) {
 		t.Errorf("the second loss moves the line from %v to %v", first, last)
 	}
 }
+
+func TestNobodyIsBehindWritesThatAreUndone(t *testing.T) {
+	const script = "engine redis\noption down-after-milliseconds 500\nclients 3\npace 20/s\nat 1s partition n4\nat 25s heal all\n"
+	run := scenetest.Simulate(t, script, 40*second)
+
+	s := overviewScene(run, 40*second, 12*second)
+	s.TimelineStart = 28 * second
+	if got := printedTexts(t, s, 900); strings.Contains(got, "behind") {
+		t.Errorf("the new primary and its replicas have the same writes, but the overview has %s", got)
+	}
+}
