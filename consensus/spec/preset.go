@@ -39,6 +39,15 @@ func (p *Protocol) UnscaledPreset(values []int64) string {
 	return ""
 }
 
+// ValuesWith returns the value of each option if only the given ones are set.
+func (p *Protocol) ValuesWith(preset []PresetValue) []int64 {
+	values := p.Defaults()
+	for _, v := range preset {
+		values[p.OptionIndex(v.Option)] = v.Value
+	}
+	return values
+}
+
 // isOwnValue reports whether a value of option i is its default, or comes from a preset that is not a real system's.
 func (p *Protocol) isOwnValue(i int, value int64) bool {
 	for _, preset := range p.Presets {

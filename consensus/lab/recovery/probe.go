@@ -91,6 +91,18 @@ func (m *Monitor) Probe() Verdict {
 	return v
 }
 
+// StallsWrites reports whether a patient client's write gets no response now. Unlike Probe, it does not ask why.
+func (m *Monitor) StallsWrites() bool {
+	p := m.newProbe(false)
+	p.commands = p.commands[:1]
+	if m.HasQuorum() {
+		return p.await(StallTimeouts) == Stalled
+	}
+
+	// Waiting brings no quorum back, but it may be missing only for reads. So each node is asked once.
+	return p.await(0) != Works
+}
+
 // await continues until the cluster has responded (Works), has made no progress for some timeouts (Stalled), or the
 // budget is spent. In that case StallTimeouts are enough for a stall, and fewer are Unknown.
 func (p *probe) await(timeouts int) Outcome {

@@ -29,9 +29,12 @@ const (
 )
 
 // adviceFor returns the complete table of a script, with a line for each row in the order in which they are shown.
-func adviceFor(script string) (text string) {
-	s := parse(script)
-	for _, row := range slices.Concat(result.Arrange(complete(must(Advise(s))))) {
+func adviceFor(script string) string {
+	return describeRows(slices.Concat(result.Arrange(complete(must(Advise(parse(script)))))))
+}
+
+func describeRows(rows []result.Row) (text string) {
+	for _, row := range rows {
 		text += phrase.English(fmt.Sprintln(row.Label, row.Cells()))
 	}
 	return strings.NewReplacer("[[", "| ", "] [", " | ", "]]", ".").Replace(text)
@@ -47,8 +50,8 @@ func complete(table *Table) []result.Row {
 func TestExtendedAdvice(t *testing.T) {
 	tier.Extended.Require(t)
 	levels := []string{
-		"(R): ALL | Prevents it", "(W): ALL | Prevents it | Writes not confirmed: 1 of 1.",
-		"(W): QUORUM | Helps here, but R + W ≤ N", "(R): QUORUM | Only by luck", "first: on | Stale responses: 1",
+		"(R): ALL | Prevents it", "(W): QUORUM | Helps here, but R + W ≤ N",
+		"(W): ALL | Helps here, but one crash then stops all writes | Writes not confirmed: 1 of 1.", "(R): QUORUM | Only by luck", "first: on | Stale responses: 1",
 	}
 	missing := []string{"Your run | Confirmed writes lost", "appendonly: on | Confirmed writes missing", "always | Confirmed writes missing"}
 	stall := []string{"Your run | Stays offline", "Rule on: ", "| Prevents it | Nothing in this run."}
@@ -84,7 +87,11 @@ func TestExtendedAdvice(t *testing.T) {
 // checkAdvice checks that the table of a script has some texts in order, and lacks another.
 func checkAdvice(t *testing.T, script string, wants []string, absent string) {
 	t.Helper()
-	got := adviceFor(script)
+	checkTexts(t, adviceFor(script), wants, absent)
+}
+
+func checkTexts(t *testing.T, got string, wants []string, absent string) {
+	t.Helper()
 	if strings.Contains(got, absent) {
 		t.Errorf("%q is in\n%s", absent, got)
 	}

@@ -32,7 +32,7 @@ var reportedOutages = map[string]struct {
 		"Nothing goes wrong",
 	},
 	"timeouts-below-the-latency": {
-		[]string{"No service for 12 s, from 2.0 s to the end", "option heartbeat 200 | Prevents it | Wait before each election: 600ms", "PreVote: on | Keeps this leader"},
+		[]string{"No service for 12 s, from 2.0 s to the end", "option heartbeat 200 | Prevents it | Wait before each election: 600ms", "PreVote: on | Helps here, but one crash then stops all writes"},
 		"A write waits",
 	},
 	"dead-servers-stay-members":       {[]string{"No service for 8 s, from 6.0 s", "only 2 of 4 voters running (N1, N4, but not N2, N3)"}, "Prevents it"},
@@ -63,7 +63,7 @@ func BenchmarkReportedOutages(b *testing.B) {
 }
 
 func TestAnOutageThatTheScriptCutsOff(t *testing.T) {
-	checkAdvice(t, "raft-dropped-pre-vote", []string{"stale PreVote | Shortens it from 25.9 s to 10 s"}, "Prevents")
+	checkAdvice(t, "raft-dropped-pre-vote", []string{"Your run | Stays offline", "stale PreVote | Prevents it | Nothing"}, "25.9 s")
 }
 
 func TestAnOutageThatGoesOnIsNotCured(t *testing.T) {

@@ -15,10 +15,12 @@ import (
 // ending is what is kept of a replay that is over. It holds no World, and nothing in it is a judgment.
 type ending struct {
 	isWhole     bool // it has reached the end of its load; otherwise it has no findings, incidents or stall
-	isChecked   bool // it has settled too, and every check is complete
+	isChecked   bool // and every check is complete
 	hasDiverged bool // its faults struck differently than in the user's run, or its timing could not be applied
+	hasLoad     bool
 
 	breaches, hidden []harm // the guarantees that did not hold; see findHarm
+	lost             int    // confirmed writes, including the missing ones; counted only under a load
 	stall            string // see describeStall
 	isStallAllowed   bool   // the settings explain it
 	incidents        []harm // see replay.findIncidents
@@ -26,19 +28,12 @@ type ending struct {
 	findings availability.Findings // up to the end of the load, so that they agree with the story
 	outages  availability.Findings // the same, unless an outage was not over by then: then up to the replay's end
 
-	scriptEnd           consensus.Time
-	stallsWithoutLeader bool // only a prolonged replay tries that
-
-	report
-}
-
-// report has the parts of a row that do not depend on the judgment.
-type report struct {
-	row                 result.Row // with the label, the measured price, the remarks and the script
-	findingLines        []string
-	caution             string // see replay.warning
-	harmedAt, differsAt consensus.Time
-	followsOtherTiming  bool
+	// These are the parts of a row that do not depend on the judgment.
+	row                            result.Row // with the label, the measured price, the remarks and the script
+	setup                          scenario.Setup
+	caution                        string // see replay.warning
+	harmedAt, differsAt, scriptEnd consensus.Time
+	followsOtherTiming             bool
 }
 
 // concern is the worst that went wrong in a run.
@@ -85,19 +80,22 @@ func (e *ending) followsScript(kind availability.FindingKind) bool {
 	return last.From > e.scriptEnd
 }
 
-// finish probes the cluster of a replay that is over, and returns its ending. Call it once.
-func (r *replay) finish() *ending {
+// finish probes the cluster of a replay that is over, and completes its ending. Call it once.
+func (r *replay) finish() {
 	w, e := r.world, r.ending
 	e.isWhole, e.scriptEnd = r.hasEnded && w.Now() >= r.end(), r.script.End()
 
+	// Only the probe of a cluster that has settled can tell that a stall is cured.
 	v := r.check(&e.row)
-	e.isChecked = len(e.row.Remarks) == 0
-	e.breaches, e.hidden = findHarm(&v)
-	e.harmedAt = r.firstHarm(&v)
+	e.isChecked = e.isWhole && v.UnknownReason() == "" && (r.hasSettled || r.original.concern() != stalled)
+	e.breaches, e.hidden = findHarm(&v, e.hasLoad)
+	if e.harmedAt = r.firstHarm(&v); e.hasLoad {
+		e.lost = v.Lost + v.Missing
+	}
 
 	if e.isWhole {
 		e.stall, e.isStallAllowed = r.describeStall(v.Probe), v.Recovery.IsAllowed
-		e.incidents, e.findingLines = r.findIncidents(), e.findings.Lines(w.Setup())
+		e.incidents = r.findIncidents()
 		if e.outages = e.findings; e.findings.IsOngoing() {
 			e.outages = r.measure()
 		}
@@ -105,14 +103,7 @@ func (r *replay) finish() *ending {
 		e.findings = nil
 	}
 
-	differences := r.differences()
-	e.hasDiverged = len(differences) > 0 || r.isUnvaried
-	r.describe(differences)
-
-	if r.timing.prolongation > 0 && e.isChecked && len(r.change) > 0 {
-		e.stallsWithoutLeader = r.stallsWithoutItsLeader() // It comes last, because it changes the World.
-	}
-	return e
+	r.describe(r.differences())
 }
 
 // check returns the verdict. It sets the row's end, and adds remarks on what the checks could not decide.
@@ -139,10 +130,10 @@ func (r *replay) check(row *result.Row) (v verdict.Verdict) {
 	return v
 }
 
-// describe completes the report.
+// describe sets the parts of the row that do not depend on the judgment.
 func (r *replay) describe(differences []string) {
-	w, row := r.world, &r.report.row
-	r.caution, r.followsOtherTiming = r.warning(), r.timing.number > 0
+	w, row := r.world, &r.row
+	r.ending.setup, r.caution, r.followsOtherTiming = *w.Setup(), r.warning(), r.timing.number > 0
 	r.differsAt = cmp.Or(firstDifference(r.requests, r.original.requests), r.original.harmedAt)
 
 	row.Label = r.label(w.Protocol())
@@ -164,12 +155,28 @@ func (r *replay) describe(differences []string) {
 // rowFor returns the row that describes a run with some effect, given the user's run.
 func (e *ending) rowFor(effect result.Effect, original *ending) result.Row {
 	row, harms := e.row, e.harmFor(original.concern())
-	row.Effect, row.Harm = effect, linesOf(harms)
-	if original.concern() != guarantees && (len(e.breaches) == 0 || effect.Helps()) {
-		row.Harm = append(row.Harm, e.findingLines...)
-	}
 	if e.stall != "" && e.stall != original.stall && !(harm{kind: stall}).isAmong(harms) {
 		row.Price = slices.Concat(row.Price, []string{e.stall})
+	}
+
+	// Under a load, each row has its loss and its outage, and beyond those only news.
+	shown := slices.DeleteFunc(slices.Clone(harms), func(h harm) bool {
+		return e.hasLoad && e != original && h.kind != lostWrite && h.isAmong(original.harmFor(original.concern()))
+	})
+	findings := slices.DeleteFunc(slices.Clone(e.findings), func(f availability.Finding) bool {
+		if !e.hasLoad {
+			return len(e.breaches)+len(original.breaches) > 0 || effect.Helps() && e.findings.IsOngoing()
+		}
+		return f.Kind != availability.FoundOutage && (len(e.breaches) > 0 || e != original && len(original.findings.Of(f.Kind)) > 0)
+	})
+
+	row.Effect, row.HasLoad, row.Lost, row.Outage = effect, e.hasLoad, e.lost, findings.Total()
+	row.Harm = append(linesOf(shown), findings.Lines(&e.setup)...)
+	switch {
+	case original.lost > 0 && e.lost == 0 && e.isWhole:
+		row.Harm = slices.Insert(row.Harm, 0, phrase.Format("No confirmed write is lost"))
+	case len(row.Harm) == 0 && !effect.Helps():
+		row.Harm = linesOf(harms)
 	}
 	return row
 }
@@ -177,20 +184,15 @@ func (e *ending) rowFor(effect result.Effect, original *ending) result.Row {
 // row words a judgment. Prices are what the change costs if it helps, although the script may not show it.
 func (j *judgment) row(own pair, prices []string) result.Row {
 	row := j.shown.rowFor(j.effect, own.unchanged)
-	cure := own.changed.rowFor(j.effect, own.unchanged)
-	cure.Price = slices.Concat(cure.Price, prices)
-
 	switch {
 	case j.effect.Helps():
-		cure.Harm, cure.Remarks = row.Harm, row.Remarks
-		cure.Gain, cure.Warning, cure.OtherHarm = j.gain, cmp.Or(own.changed.caution, j.warning), linesOf(j.otherHarm)
-		cure.DiffersAt = own.changed.differsAt
-		return cure
-	case j.effect == result.Fails && j.shown == own.changed && j.reason != "":
-		cure.Harm = []string{j.reason}
-		return cure
+		row.Price, row.DiffersAt = slices.Concat(row.Price, prices), own.changed.differsAt
+		row.Gain, row.Warning, row.OtherHarm = j.gain, cmp.Or(own.changed.caution, j.warning), linesOf(j.otherHarm)
+		if row.IsFragile = j.isFragile; row.IsFragile {
+			row.AddWarning(phrase.Format("one crash then stops all writes"))
+		}
 	case j.shown.followsOtherTiming:
-		row.Price, row.DiffersAt = cure.Price, j.shown.harmedAt
+		row.Price, row.DiffersAt = slices.Concat(own.changed.rowFor(j.effect, own.unchanged).Price, prices), j.shown.harmedAt
 	case j.shown != own.changed: // A longer run has more requests, so their figures cannot be compared.
 		row.Price = nil
 	}

@@ -9,20 +9,21 @@ import (
 	"parley/internal/phrase"
 )
 
-// evidence is all that a change is judged by. A change has to pass three tests, and each adds to it.
+// evidence is all that a change is judged by.
 type evidence struct {
-	own       pair   // 1. the script as it is
-	prolonged pair   // 2. with load after its end; zero until it is replayed, see needsProlonged
-	others    []pair // 3. with other timings, so far
-	timings   int    // how many of those are planned
+	own       pair    // the script as it is; its unchanged run is the user's
+	prolonged *ending // with load after its end; nil until it is replayed, see needsProlonged
+	others    []pair  // with other timings, so far
+	timings   int     // how many of those are planned
 
 	isManual       bool // the script delivers messages by hand, so it has no other timing
+	isFragile      bool // see replay.stopsAfterOneCrash; only a change that helps is tested
 	lowersTimeouts bool
 	risksWrites    bool // the row says so, and may therefore trade downtime for a violation
 }
 
-// pair is how the same run ended without and with a change. Where only the changed run matters, the user's run stands in
-// for the unchanged one; see [evidence.needsControl].
+// pair is how the same run ended without and with a change. Only the length of an outage is compared timing by timing.
+// For any other concern, the user's run stands in for the unchanged one.
 type pair struct{ unchanged, changed *ending }
 
 // judgment is what a row says about a change.
@@ -32,15 +33,23 @@ type judgment struct {
 	reason string  // a sentence on why the change fails or is inconclusive, if that replay does not show it
 
 	// These are set only if the change helps.
-	gain      result.Gain
-	warning   string // a clause on the downtime that remains
-	otherHarm []harm // the first of each kind that the user's run did not have
+	gain      result.Gain // turns "Prevents it" into "Shortens it"
+	warning   string      // turns any words into "Helps here, but…", or is added to the gain; so does ending.caution
+	isFragile bool        // adds "but one crash then stops all writes"
+	otherHarm []harm      // "Can still happen": the first of each kind that the user's run did not have
 }
 
-// judge returns what the evidence says so far. The effect is Unconfirmed for as long as more replays are needed.
+// judge asks three questions in turn, for as long as the change seems to be a cure and so is Unconfirmed:
+//
+//  1. Is the user's harm gone in the script as it is? If not: NoDifference or Fails, or Helped if it is much smaller.
+//  2. Does it stay away after the script's end? If not: Fails.
+//  3. Does it stay away with other timings? If not: Lucky. If so: Prevents, or Helped if too few could be tried.
+//
+// The effects read "Prevents it", "Helped in this run", "Only by luck" and, for Unknown, "Inconclusive". A row that Fails
+// lists its harm instead. An outage counts as gone if it is a third shorter.
 func judge(e *evidence) judgment {
 	j := e.judgeOwn()
-	if j.effect == result.Unconfirmed && e.prolonged.changed != nil {
+	if j.effect == result.Unconfirmed && e.prolonged != nil {
 		j = e.judgeProlonged(j)
 	}
 	if j.effect == result.Unconfirmed && len(e.others) > 0 {
@@ -63,47 +72,60 @@ func judgeOriginal(run *ending) result.Effect {
 // concern is the worst that went wrong in the user's run. That is what a change has to cure.
 func (e *evidence) concern() concern { return e.own.unchanged.concern() }
 
-// judgeOwn asks whether the change helps in the script as it is.
+// judgeOwn asks whether the user's harm is gone in the script as it is.
 func (e *evidence) judgeOwn() judgment {
 	before, after := e.own.unchanged, e.own.changed
 	only := func(effect result.Effect) judgment { return judgment{effect: effect, shown: after} }
-	harms := after.harmFor(e.concern())
-	isHarmed := len(harms) > 0 || e.leavesOutage(e.own)
+	isHarmed := len(after.harmFor(e.concern())) > 0
 
-	switch {
-	case !after.isWhole && len(harms) == 0:
+	// With nothing to cure, or nothing measured, a change can only show harm of its own.
+	if e.concern() == nothing || !after.isChecked {
+		switch {
+		case isHarmed:
+			return only(result.Fails)
+		case after.isChecked && before.isChecked:
+			return only(result.Harmless)
+		}
 		return only(result.Unknown)
-	case e.concern() == nothing && !isHarmed && after.isChecked && before.isChecked:
-		return only(result.Harmless)
-	case isHarmed && e.repeatsHarm(e.own) && e.changesNothing():
-		return only(result.NoDifference)
-	case isHarmed && (e.concern() == nothing || e.repeatsHarm(e.own) || e.isWorse(e.own)):
-		return only(result.Fails)
-	case !after.isChecked && len(after.breaches) > 0: // Harm of another kind disproves no cure, but a cure needs complete checks.
-		return only(result.Fails)
-	case !after.isChecked || e.concern() == nothing:
-		return only(result.Unknown)
-	case after.hasDiverged && e.concern() == downtime: // A fault that misses the leader causes no outage anyway.
-		return only(result.Unknown)
-	case after.hasDiverged || e.isManual:
-		return e.helps(result.Helped, e.own)
 	}
-	return e.helps(result.Unconfirmed, e.own)
+
+	// The harm is still there.
+	if e.repeatsKind(after) || e.leavesOutage(e.own) || e.isWorse(e.own) {
+		switch {
+		case before.hasLoad && e.concern() == guarantees && e.lessensDamage():
+			return e.helps(result.Helped)
+		case e.changesNothing():
+			return only(result.NoDifference)
+		}
+		return only(result.Fails)
+	}
+
+	// It is gone, but that proves little if the faults struck differently. One that misses the leader causes no outage anyway.
+	// And a loss is often a matter of milliseconds, which the few timings of a long run cannot rule out.
+	// Nor are they spent on a fragile cure for a loss, whose words they would not improve.
+	switch {
+	case after.hasDiverged && e.concern() == downtime:
+		return only(result.Unknown)
+	case after.hasDiverged || e.isManual || before.lost > 0 && (e.timings < result.Timings || e.isFragile):
+		return e.helps(result.Helped)
+	}
+	return e.helps(result.Unconfirmed)
 }
 
-// helps returns the judgment of a change that helps, with what is left of the downtime in a pair of runs.
-func (e *evidence) helps(effect result.Effect, p pair) judgment {
-	j := judgment{effect: effect, shown: p.changed}
-	j.addOtherHarm(p.changed.harmFor(e.concern()))
-	if e.concern() == guarantees { // A cure for those may well cost an outage.
+// helps returns the judgment of a change that helps. Its figures are those of the script as it is.
+func (e *evidence) helps(effect result.Effect) judgment {
+	before, after := e.own.unchanged, e.own.changed
+	j := judgment{effect: effect, shown: after, isFragile: e.isFragile}
+	e.addOtherHarm(&j, after)
+	if !e.isAboutOutages() {
 		return j
 	}
 
-	gain, isShorter := e.gain(p.unchanged.findings, p.changed.findings)
+	gain, isShorter := e.gain(before.findings, after.findings)
 	switch {
-	case !isShorter:
+	case !isShorter || after.findings.IsOngoing() && after.outages.Total() > after.findings.Total():
 		j.warning = phrase.Format("an outage remains")
-	case e.concern() == downtime && slices.ContainsFunc(p.changed.incidents, func(h harm) bool { return h.kind != outage }):
+	case e.concern() == downtime && slices.ContainsFunc(after.incidents, func(h harm) bool { return h.kind != outage }):
 		j.gain, j.warning = gain, phrase.Format("other downtime remains")
 	default:
 		j.gain = gain
@@ -111,56 +133,37 @@ func (e *evidence) helps(effect result.Effect, p pair) judgment {
 	return j
 }
 
-// needsProlonged reports whether a change that seems to help must also do so after the script's end. Shorter timeouts put
-// nothing off, so they need that only to measure an outage that the script cuts off.
-func (e *evidence) needsProlonged() bool {
-	return e.concern() != guarantees && (!e.lowersTimeouts || e.own.isCutOff())
+// isAboutOutages reports whether a cure is held to the outage that it leaves. One for a violation may well cost an outage.
+// And if a script without load ends before one client has its response, the outage says nothing about a cure for a stall.
+func (e *evidence) isAboutOutages() bool {
+	after := e.own.changed
+	return e.concern() == downtime || e.concern() == stalled && (after.hasLoad || !after.findings.IsOngoing())
 }
 
-// needsControl reports whether a replay is compared with the unchanged run at the same timing. Only the length of an outage
-// calls for that: a violation or a stall that returns disproves a cure, whatever the unchanged run does.
-func (e *evidence) needsControl(t timing) bool {
-	if t.prolongation > 0 {
-		return e.own.isCutOff()
-	}
-	return e.concern() == downtime
-}
+// needsProlonged reports whether a cure might only put the trouble off. Shorter timeouts cannot.
+func (e *evidence) needsProlonged() bool { return e.concern() != guarantees && !e.lowersTimeouts }
 
-// isCutOff reports whether the script ends before an outage does.
-func (p pair) isCutOff() bool {
-	return p.unchanged.stall != "" || p.unchanged.findings.IsOngoing() || p.changed.findings.IsOngoing()
-}
-
-// judgeProlonged asks whether the change has only put the trouble off, or leaves a cluster that cannot fail over.
+// judgeProlonged asks whether the harm stays away after the script's end.
 func (e *evidence) judgeProlonged(j judgment) judgment {
-	p, after := e.prolonged, e.prolonged.changed
-	isAboutOutage := e.concern() == stalled || e.own.unchanged.has(outage)
-	hasReturned := !e.lowersTimeouts && (after.findings.IsOngoing() || after.followsScript(availability.FoundOutage))
+	after := e.prolonged
+	hasOutage := after.findings.IsOngoing() || after.followsScript(availability.FoundOutage)
 
 	switch {
-	case !after.isWhole || !p.unchanged.isWhole: // The outage might return after the limit.
-		return judgment{effect: result.Unknown, shown: after}
-	case e.repeatsHarm(p) || e.isWorse(p) || isAboutOutage && hasReturned:
+	case !after.isWhole: // The outage might return after the limit of a run.
+		j.effect = result.Helped
+	case hasOutage || e.repeatsKind(after) || e.isWorse(pair{e.own.unchanged, after}):
 		return judgment{effect: result.Fails, shown: after}
-	case after.stallsWithoutLeader:
-		return judgment{effect: result.Fails, shown: j.shown, reason: phrase.Format("Keeps this leader, but if it fails, none takes over")}
-	}
-
-	// The figures are those of the script, unless only the longer run shows the whole outage or the gain.
-	if after.findings.Total() != e.own.changed.findings.Total() || j.warning != "" && p.unchanged != e.own.unchanged {
-		j = e.helps(j.effect, p)
-	}
-	if j.warning == "" && after.followsScript(availability.FoundDeposition) {
+	case j.warning == "" && after.followsScript(availability.FoundDeposition):
 		j.warning = phrase.Format("working leaders keep being deposed")
 	}
 	return j
 }
 
-// judgeOthers asks whether the change has helped by chance. One timing disproves that it prevents the harm. But the length
-// of an outage varies a lot, so a change that only shortens it may fail to do so in a quarter of the timings.
+// judgeOthers asks whether the harm stays away with other timings. One timing disproves that the change prevents it. But the
+// length of an outage varies a lot, so a change that only shortens it may fail to do so in a quarter of them.
 func (e *evidence) judgeOthers(j judgment) judgment {
-	var counted, tested, failed int
-	var firstFailure *ending
+	var counted, tested int     // the timings that tell anything, and those that have the harm without the change
+	var failures []*ending      // the outage is not shortened
 	var left consensus.Duration // the most outage in a timing that the change passes
 
 	for _, p := range e.others {
@@ -168,27 +171,26 @@ func (e *evidence) judgeOthers(j judgment) judgment {
 		case e.isWorse(p):
 			return judgment{effect: result.Fails, shown: p.changed, reason: phrase.Format("This happens with another timing.")}
 		case !e.isComparable(p):
+		case e.repeatsKind(p.changed) && p.unchanged.lost > 0 && p.changed.lost == 0: // Only the lesser harm is back.
+			return e.helps(result.Helped)
 		case e.repeatsKind(p.changed) || e.leavesOutage(p) && j.gain.After == 0:
 			return judgment{effect: result.Lucky, shown: p.changed}
 		case e.leavesOutage(p):
-			counted, tested, failed = counted+1, tested+1, failed+1
-			if firstFailure == nil {
-				firstFailure = p.changed
-			}
-		case p.changed.isChecked: // Otherwise a check may have missed the harm.
+			counted, tested, failures = counted+1, tested+1, append(failures, p.changed)
+		case p.changed.isChecked:
 			counted++
-			if e.hasTrouble(p.unchanged) || p.unchanged.has(outage) && isClearlyShorter(p.changed.outages.Total(), p.unchanged.outages.Total()) {
+			if e.isTest(p) {
 				tested++
 				left = max(left, p.changed.findings.Total())
 			}
-			j.addOtherHarm(p.changed.harmFor(e.concern()))
+			e.addOtherHarm(&j, p.changed)
 		}
 	}
 
 	toCome := e.timings - len(e.others)
 	switch {
-	case 4*failed > tested+toCome:
-		return judgment{effect: result.Lucky, shown: firstFailure}
+	case 4*len(failures) > tested+toCome:
+		return judgment{effect: result.Lucky, shown: failures[0]}
 	case toCome > 0:
 		return j
 	case e.concern() == downtime && 4*tested < e.timings: // Any change would seem to cure bad luck.
@@ -200,7 +202,8 @@ func (e *evidence) judgeOthers(j judgment) judgment {
 		j.effect = result.Prevents
 	}
 
-	if before := e.own.unchanged.findings.Total(); e.concern() != guarantees && before > 0 && j.gain.After == 0 && left > 0 && j.warning == "" {
+	// The script has no outage left, but another timing has.
+	if before := e.own.unchanged.findings.Total(); e.isAboutOutages() && before > 0 && j.gain.After == 0 && left > 0 && j.warning == "" {
 		if j.gain = (result.Gain{Before: before, After: left, IsUpperBound: true}); !isClearlyShorter(left, before) {
 			j.gain, j.warning = result.Gain{}, phrase.Format("an outage remains with other timings")
 		}
@@ -213,8 +216,11 @@ func (e *evidence) isComparable(p pair) bool {
 	return !p.changed.hasDiverged && !p.unchanged.hasDiverged && (p.changed.isWhole && p.unchanged.isWhole || len(p.changed.breaches) > 0)
 }
 
-// repeatsHarm reports whether what went wrong in the user's run goes wrong in spite of the change.
-func (e *evidence) repeatsHarm(p pair) bool { return e.repeatsKind(p.changed) || e.leavesOutage(p) }
+// isTest reports whether a timing has anything for the change to cure.
+func (e *evidence) isTest(p pair) bool {
+	isShortened := p.unchanged.has(outage) && isClearlyShorter(p.changed.outages.Total(), p.unchanged.outages.Total())
+	return e.repeatsKind(p.unchanged) || e.hasOutage(p.unchanged) || isShortened
+}
 
 // repeatsKind reports whether a run has any amount of a kind of harm that the user's run has, outages aside.
 func (e *evidence) repeatsKind(run *ending) bool {
@@ -222,9 +228,7 @@ func (e *evidence) repeatsKind(run *ending) bool {
 	return slices.ContainsFunc(e.own.unchanged.harmFor(e.concern()), func(h harm) bool { return h.kind != outage && h.isAmong(harms) })
 }
 
-// hasTrouble reports whether a run has the harm of the user's run. An outage must be at least half as long.
-func (e *evidence) hasTrouble(run *ending) bool { return e.repeatsKind(run) || e.hasOutage(run) }
-
+// hasOutage reports whether the concern is an outage, and a run has at least half of it.
 func (e *evidence) hasOutage(run *ending) bool {
 	original := e.own.unchanged
 	return e.concern() == downtime && original.has(outage) && (run.stall != "" || 2*run.outages.Total() >= original.outages.Total())
@@ -234,6 +238,13 @@ func (e *evidence) hasOutage(run *ending) bool {
 func (e *evidence) leavesOutage(p pair) bool {
 	_, isShorter := e.gain(p.unchanged.outages, p.changed.outages)
 	return (e.hasOutage(p.unchanged) || e.hasOutage(p.changed)) && !isShorter
+}
+
+// lessensDamage reports whether the change loses a third fewer writes, or shortens a long outage by a third and loses no more.
+func (e *evidence) lessensDamage() bool {
+	before, after := e.own.unchanged, e.own.changed
+	isShorter := before.has(outage) && isClearlyShorter(after.outages.Total(), before.outages.Total())
+	return before.lost > 0 && 3*after.lost <= 2*before.lost || isShorter && (after.lost <= before.lost || e.risksWrites)
 }
 
 // gain reports whether outages are gone or clearly shorter, and returns the figures if any is left.
@@ -269,19 +280,14 @@ func (e *evidence) isWorse(p pair) bool {
 // changesNothing reports whether the script has the same harm with the change, and about as much downtime if that is the harm.
 func (e *evidence) changesNothing() bool {
 	before, after := e.own.unchanged, e.own.changed
-	if !after.isWhole && before.isWhole || !slices.Equal(after.harmFor(e.concern()), before.harmFor(e.concern())) {
-		return false
-	}
-
-	differs := func(a, b consensus.Duration) bool { return isNoticeablyLonger(a, b) || isNoticeablyLonger(b, a) }
-	starves, _ := after.findings.Last(availability.FoundStarvation)
-	starved, _ := before.findings.Last(availability.FoundStarvation)
-	return e.concern() != downtime || !differs(after.findings.Total(), before.findings.Total()) && !differs(starves.Duration(), starved.Duration())
+	a, b := before.findings.Total(), after.findings.Total()
+	hasOtherOutage := e.concern() == downtime && (isNoticeablyLonger(a, b) || isNoticeablyLonger(b, a))
+	return slices.Equal(after.harmFor(e.concern()), before.harmFor(e.concern())) && !hasOtherOutage
 }
 
-func (j *judgment) addOtherHarm(list []harm) {
-	for _, h := range list {
-		if !h.isAmong(j.otherHarm) {
+func (e *evidence) addOtherHarm(j *judgment, run *ending) {
+	for _, h := range run.harmFor(e.concern()) {
+		if !h.isAmong(j.otherHarm) && !h.isAmong(e.own.unchanged.breaches) {
 			j.otherHarm = append(j.otherHarm, h)
 		}
 	}

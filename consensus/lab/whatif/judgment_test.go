@@ -45,8 +45,8 @@ func TestJudgment(t *testing.T) {
 		want               string
 	}{
 		"no outage is left":              {changed: none, effect: result.Prevents, want: "[Prevents it]"},
-		"a short one is":                 {changed: short, effect: result.Prevents, want: "[Shortens it from 30 s to 1 s]"},
-		"a long one is":                  {changed: half, effect: result.Prevents, want: "[Shortens it from 30 s to 15 s]"},
+		"a short one is":                 {changed: short, effect: result.Prevents, want: "[Shortens it from 30 s to 1 s No"},
+		"a long one is":                  {changed: half, effect: result.Prevents, want: "[Shortens it from 30 s to 15 s No"},
 		"one is with another timing":     {changed: none, other: pair{whole, short}, count: 1, effect: result.Prevents, want: "to at most 1 s"},
 		"too little is gained":           {changed: withOutages(21), effect: result.Fails},
 		"nothing is gained":              {changed: withOutages(29), effect: result.NoDifference},
@@ -54,7 +54,7 @@ func TestJudgment(t *testing.T) {
 		"but not by shorter timeouts":    {changed: withOutages(15, 15), effect: result.NoDifference},
 		"the outage is put off":          {changed: none, prolonged: putOff, effect: result.Fails},
 		"the replay is cut short":        {changed: cutShort, effect: result.Unknown},
-		"the longer one is":              {changed: none, prolonged: cutShort, effect: result.Unknown},
+		"the longer one is":              {changed: none, prolonged: cutShort, effect: result.Helped},
 		"most other timings are":         {changed: none, other: pair{whole, cutShort}, count: 5, effect: result.Helped},
 		"other timings are worse":        {changed: half, other: pair{double, whole}, count: 8, effect: result.Prevents},
 		"or better, with or without":     {changed: half, other: pair{half, half}, count: 8, effect: result.Lucky},
@@ -65,9 +65,9 @@ func TestJudgment(t *testing.T) {
 		"the change loses a write":       {changed: none, other: pair{whole, lossy}, count: 1, effect: result.Fails, want: "A lost write"},
 		"that timing does so without it": {changed: none, other: pair{lossy, lossy}, count: 1, effect: result.Prevents, want: "Can still happen: A lost write"},
 	} {
-		e := &evidence{own: pair{whole, c.changed}, prolonged: pair{whole, c.changed}, timings: 8, lowersTimeouts: c.lowersTimeouts}
+		e := &evidence{own: pair{whole, c.changed}, prolonged: c.changed, timings: 8, lowersTimeouts: c.lowersTimeouts}
 		if c.prolonged != nil {
-			e.prolonged.changed = c.prolonged
+			e.prolonged = c.prolonged
 		}
 		for i := range e.timings {
 			if e.others = append(e.others, e.own); i < c.count {

@@ -2,9 +2,9 @@ package whatif
 
 import (
 	"cmp"
-	"slices"
 
 	"parley/consensus/check/availability"
+	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/internal/sorting"
 )
@@ -12,7 +12,7 @@ import (
 // suspectsMax is the number of faults that an inquiry tries.
 const suspectsMax = 8
 
-// inquiry finds out which faults the original run's outage needed, with one replay without each. The zero value is done.
+// inquiry measures the outages without each fault of the original run. The zero value is done.
 //
 // A replay leaves out only the actions that begin the fault. Its repair then does nothing, unless it ends another fault too.
 type inquiry struct {
@@ -21,7 +21,7 @@ type inquiry struct {
 
 	tried   int
 	current *replay
-	lines   []string // a phrase for each that was needed, or whose replay was cut short
+	lines   []string // a phrase for each that made a difference, or whose replay was cut short
 }
 
 // newInquiry returns the inquiry into a finished original run. There is nothing to ask unless it has an outage and several faults.
@@ -30,15 +30,10 @@ func newInquiry(original *replay) (q inquiry) {
 	if len(outages) == 0 || !original.hasEnded {
 		return q
 	}
-	all := original.faults.suspects(original.world, original.script)
-	if len(all) < 2 {
-		return q
+	q.suspects = original.faults.suspects(original.world, original.script)
+	if len(q.suspects) < 2 {
+		return inquiry{}
 	}
-
-	// Without a fault, the run is the same up to its beginning. If it has an outage by then, the answer needs no replay.
-	q.suspects = slices.DeleteFunc(all, func(s suspect) bool {
-		return original.meter.Findings(availability.Window{To: s.Periods[0].From, Events: s.Events[0]}).Total() > 0
-	})
 
 	if q.untried = max(0, len(q.suspects)-suspectsMax); q.untried > 0 {
 		onset := outages[0].From
@@ -72,10 +67,19 @@ func (t *Table) inquire() (hasChanged bool, err error) {
 		findings = r.measure()
 	}
 
+	// How long an outage lasts is partly chance, so a fault has to account for a tenth of the total, or for a long outage.
+	total, left := t.original.findings.Total(), findings.Total()
 	switch {
-	case findings.Total() > 0: // How long it lasts is chance, so the rest of the replay would tell nothing.
+	case total-left < min(total/10, availability.LongOutage):
 	case r.hasEnded:
-		q.lines = append(q.lines, phrase.Format("No outage without {1}.", s.name))
+		figure := phrase.Format("no outage")
+		if left > 0 {
+			figure = scenario.FormatLength(left)
+		}
+		if len(r.misaimed) > 0 {
+			figure = phrase.Format("{1}, but a later fault then misses the leader", figure)
+		}
+		q.lines = append(q.lines, phrase.Format("Without {1}: {2}.", s.name, figure))
 	case isOver:
 		q.lines = append(q.lines, phrase.Format("The replay without {1} reached its limit, so it shows nothing.", s.name))
 	default:
@@ -86,19 +90,9 @@ func (t *Table) inquire() (hasChanged bool, err error) {
 	if q.tried++; q.remaining() > 0 {
 		return false, nil
 	}
-	t.Rows[0].Causes = q.answer()
-	return true, nil
-}
-
-// answer returns the sentences of an inquiry that is done.
-func (q *inquiry) answer() []string {
-	switch {
-	case q.untried > 0 && len(q.lines) == 0:
-		return []string{phrase.Format("An outage remains without any one of the {1} faults nearest to it; {2} more went untried.", q.tried, q.untried)}
-	case q.untried > 0:
-		return append(q.lines, phrase.Format("The {1} faults nearest to the outage were tried; {2} more went untried.", q.tried, q.untried))
-	case len(q.lines) == 0:
-		return []string{phrase.Format("An outage remains without any one of the faults.")}
+	if q.untried > 0 {
+		q.lines = append(q.lines, phrase.Format("The {1} faults nearest to the outage were tried; {2} more went untried.", q.tried, q.untried))
 	}
-	return q.lines
+	t.Rows[0].Causes = q.lines
+	return true, nil
 }

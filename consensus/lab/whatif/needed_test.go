@@ -49,19 +49,19 @@ at 9s restart a1
 at 15s every 15s until 35s cut a1 a2 <> b1 b2
 at 23s every 15s until 40s heal all
 at 45s disk z1 200us
-`, "No outage without the slow disk of z1 (N5).\nNo outage without the flapping link a1 (N1), a2 (N2) ↔ b1 (N3), b2 (N4).", 4},
+`, "Without the slow disk of z1 (N5): no outage.\nWithout the flapping link a1 (N1), a2 (N2) ↔ b1 (N3), b2 (N4): no outage.", 4},
 
 		{"each crash of a node is a fault, and its removal while it is down is not",
 			three + "at 2s crash n3\nat 3s restart n3\nat 6s crash n2\nat 6s remove n2\nat 7s crash n3\nat 9s restart n3\n",
-			"No outage without the crash of N2.\nNo outage without the crash of N3 at 7s.", 3},
-		{"one repair for two faults, and a fault after the outage, which needs no replay",
+			"Without the crash of N2: no outage.\nWithout the crash of N3 at 7s: no outage.", 3},
+		{"one repair for two faults, and a fault after the outage",
 			"preset etcd\n" + three + "at 2s cut n1 <> n2\nat 3s partition n3\nat 5s heal all\nat 8s pause n3 1s\n",
-			"No outage without the cut N1 ↔ N2.\nNo outage without the isolation of N3.", 2},
-		{"either fault is enough", three + "at 2s crash n2\nat 2s crash n3\nat 2s crash n1\n", "An outage remains without any one of the faults.", 3},
+			"Without the cut N1 ↔ N2: no outage.\nWithout the isolation of N3: no outage.", 3},
+		{"either fault is enough", three + "at 2s crash n2\nat 2s crash n3\nat 2s crash n1\n", "", 3},
 		{"the load and a refused action are no faults", three + "at 1s pace 10/s\nat 1s restart n1\nat 2s loss 100%\n", "", 0},
 		{"no outage", three + "at 2s crash n2\nat 3s restart n2\nat 5s crash n3\n", "", 0},
 		{"too many faults", three + hiccups + majorityDown,
-			"No outage without the crash of N2.\nNo outage without the crash of N3.\nThe 8 faults nearest to the outage were tried; 2 more went untried.", 8},
+			"Without the crash of N2: no outage.\nWithout the crash of N3: no outage.\nThe 8 faults nearest to the outage were tried; 2 more went untried.", 8},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if got, replays := causesOf(test.script); got != test.want || replays != test.replays {

@@ -3,15 +3,20 @@ package whatif
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/lab"
+	"parley/consensus/lab/recovery"
 	"parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/scenario/scenariotest"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
 	"parley/internal/phrase"
@@ -170,7 +175,7 @@ func checkWords(t *testing.T, script string, row *result.Row, lines []string) {
 
 	// Shorter timeouts leave an outage that may recur, so their figures hold only for the time that the row names.
 	end := s.End() + longer
-	if isLowered && row.Gain.After > 0 && !strings.Contains(strings.Join(row.Remarks, ""), "goes on for") {
+	if isLowered && row.Gain.After > 0 {
 		end = s.End()
 	}
 	size := func(s silence) consensus.Duration {
@@ -192,19 +197,20 @@ func checkWords(t *testing.T, script string, row *result.Row, lines []string) {
 	}
 }
 
-func TestExtendedNoCureForAnOutageIsFalse(t *testing.T) {
+func TestExtendedNoCureIsFalse(t *testing.T) {
 	tier.Extended.Require(t)
 	const (
 		troubledScripts, scriptsPerPreset = 7, 2
 		slowScriptsMax, slowEventsMax     = 18, 200_000 // with long timeouts; an algorithm that is cheap to run gets more
-		curesMin                          = 60
+		lossyScripts                      = 4
+		curesMin, curesOfLossesMin        = 60, 15
 	)
 
-	var cures atomic.Int32
+	var cures, curesOfLosses atomic.Int32
 	t.Cleanup(func() {
-		t.Logf("%d cures were checked", cures.Load())
-		if cures.Load() < curesMin {
-			t.Errorf("want at least %d", curesMin)
+		t.Logf("%d cures of outages and %d of losses were checked", cures.Load(), curesOfLosses.Load())
+		if cures.Load() < curesMin || curesOfLosses.Load() < curesOfLossesMin {
+			t.Errorf("want at least %d and %d", curesMin, curesOfLossesMin)
 		}
 	})
 
@@ -229,6 +235,11 @@ func TestExtendedNoCureForAnOutageIsFalse(t *testing.T) {
 			for count, events := 0, 0; count < slowScriptsMax && events < slowEventsMax; count++ {
 				events += check(incidentScript(p, scaledTimeouts(p, 40)+"pace 3/s\n", 24, random))
 			}
+			if faults, ok := lossyFaults[p.Name]; ok {
+				for range lossyScripts {
+					curesOfLosses.Add(checkCuresOfLoss(t, fmt.Sprintf(faults, 1+random.IntN(1000), 5+random.IntN(10), 5+random.IntN(5))))
+				}
+			}
 		})
 	}
 }
@@ -246,9 +257,88 @@ func checkCures(t *testing.T, script string, table *Table) (count int32) {
 		if row.Effect == result.Prevents && (row.Gain.After > 0 || judge(table.evidence[k]).warning == "") {
 			count++
 			checkWords(t, script, &row, table.Lines(k))
+			checkCrash(t, script, &row, table.Lines(k))
 		}
 	}
 	return count
+}
+
+// lossyFaults has scripts that lose writes, with places for the seed, the pace and the second of the repair.
+var lossyFaults = map[string]string{
+	"redis":          "engine redis\nseed %d\nclients 3\nlatency 1ms jitter 1ms\npace %d/s\nfor 12s\nat 2s partition n4\nat %ds heal all\n",
+	"kafka":          "engine kafka\nseed %d\nclients 3\noption acks 1\npace %d/s\nfor 12s\nat 2s partition n2\nat %ds heal all\n",
+	"primary-backup": "engine primary-backup\nnodes 3\nseed %d\nclients 3\npace %d/s\nfor 12s\nat 1ms timeout n1\nat 2s partition n1\nat %ds heal all\n",
+}
+
+// checkCuresOfLoss pastes each row that helps into a script that loses writes, and returns their number.
+func checkCuresOfLoss(t *testing.T, script string) (count int32) {
+	t.Helper()
+	table := withFirstRow(must(Advise(parse(script))))
+	table.Rows[0].Timings = 1
+
+	for k, row := range complete(table) {
+		if !row.Effect.Helps() || table.Rows[0].Lost == 0 {
+			continue
+		}
+		count++
+		checkCrash(t, script, &row, table.Lines(k))
+
+		said := 0
+		for _, match := range regexp.MustCompile(`writes (?:lost|missing): (\d+)`).FindAllStringSubmatch(cells(row), -1) {
+			said += must(strconv.Atoi(match[1]))
+		}
+		pasted := parse(paste(script, table.Lines(k)))
+		scenariotest.LetSettle(&pasted, row.End)
+		if v := must(lab.Run(pasted.String())); v.Lost+v.Missing != said || strings.Contains(cells(row), "No confirmed write") != (said == 0) {
+			t.Errorf("%s says %s, but %d writes are lost in\n%s", table.Lines(k), cells(row), v.Lost+v.Missing, script)
+		}
+	}
+	return count
+}
+
+// checkCrash pastes the lines of a row, restarts and reconnects all nodes after the script, and then crashes the leader.
+// The load's writes must go on, unless the row says that they stop.
+func checkCrash(t *testing.T, script string, row *result.Row, lines []string) {
+	t.Helper()
+	s := parse(paste(script, lines))
+	w := play(s, s.End())
+	cluster := recovery.NewMonitor(w)
+	run := func(timeouts consensus.Duration) (hasWritten bool) {
+		writers := map[consensus.NodeID]bool{}
+		for end := w.Now() + timeouts*cluster.WaitUnit() + 10*consensus.Second; w.Now() < end && !w.LimitReached(); {
+			w.RunUntil(end, eventsPerAdvance)
+			_, events := w.Drain()
+			for _, e := range events {
+				cluster.Observe(&e)
+				if e.Kind == trace.Invoke {
+					writers[e.Node] = !w.Machine().IsRead(w.Text(e.TextID()))
+				}
+				hasWritten = hasWritten || e.Kind == trace.Response && writers[e.Node]
+			}
+			if hasWritten && timeouts > settleTimeouts {
+				break
+			}
+		}
+		return hasWritten
+	}
+
+	victim := consensus.NodeID(s.Setup.Nodes)
+	for _, id := range consensus.FirstNodes(s.Setup.Nodes).Members() {
+		_ = w.Act(scenario.Action{Kind: scenario.Restart, Node: id})
+	}
+	_ = w.Act(scenario.Action{Kind: scenario.Heal})
+	run(settleTimeouts)
+	if leaders := cluster.Leaders().Members(); len(leaders) > 0 {
+		victim = leaders[0]
+	}
+	if w.Act(scenario.Action{Kind: scenario.Crash, Node: victim}) != nil {
+		return
+	}
+
+	saysSo := strings.Contains(row.Warning, "one crash then stops all writes")
+	if hasWritten := run(3 * settleTimeouts); hasWritten == saysSo && !w.LimitReached() {
+		t.Errorf("%s says %s, but after a crash of %s, a write is served: %v\n%s", lines, phrase.English(fmt.Sprint(row.Cells()[0])), victim, hasWritten, script)
+	}
 }
 
 func withFirstRow(table *Table) *Table {

@@ -35,14 +35,10 @@ func (t *Table) addRealSettings(row *result.Row, c Change) {
 
 	// A change back to what the system does anyway needs no setting.
 	row.LacksSetting = slices.ContainsFunc(c, func(a scenario.Action) bool {
-		return slices.Contains(system.Fixed, a.Text) && a.Value != t.valueIn(preset, a.Text)
+		return slices.Contains(system.Fixed, a.Text) && a.Value != t.protocol.ValuesWith(preset.Values)[t.protocol.OptionIndex(a.Text)]
 	})
 	if row.LacksSetting {
-		warning := phrase.Format("{1} has no such setting", system.Name)
-		if row.Warning != "" {
-			warning = phrase.Format("{1}, and {2}", warning, row.Warning)
-		}
-		row.Warning = warning
+		row.AddWarning(phrase.Format("{1} has no such setting", system.Name))
 		return
 	}
 
@@ -56,13 +52,4 @@ func (t *Table) addRealSettings(row *result.Row, c Change) {
 	if changed := slices.DeleteFunc(after, func(s string) bool { return slices.Contains(before, s) }); len(changed) > 0 {
 		row.Remarks = slices.Concat(row.Remarks, []string{phrase.Format("In {1}, set {2}.", system.Name, strings.Join(changed, ", "))})
 	}
-}
-
-func (t *Table) valueIn(preset *spec.Preset, option string) int64 {
-	for _, v := range preset.Values {
-		if v.Option == option {
-			return v.Value
-		}
-	}
-	return t.option(option).Default
 }

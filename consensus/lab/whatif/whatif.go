@@ -21,7 +21,7 @@
 //	downtime.go which downtime needs a cure
 //	ending.go   what is kept of a replay, and how it becomes a row
 //	judgment.go whether a change is a cure
-//	needed.go   which faults an outage needed
+//	needed.go   how long the outages are without each fault
 //	suspect.go  the faults of a run, and their names
 //	price.go    what works worse than before
 //	script.go   the script of a row, and its lines to paste
@@ -55,16 +55,10 @@ type Table struct {
 	realSystems []spec.RealSystem
 
 	original, current *replay
-	evidence          []*evidence // by row; nil for the first
-	unconfirmed       []int       // the rows that need more timings
-	controls          []control
+	evidence          []*evidence        // by row; nil for the first
+	unconfirmed       []int              // the rows that need more timings
+	controls          map[timing]*ending // the unchanged run with other timings, which all rows share
 	inquiry           inquiry
-}
-
-// control is the unchanged run with another timing. All rows share it.
-type control struct {
-	timing timing
-	*ending
 }
 
 // New returns the table of some changes to a script, which lasts until its End. It returns an error for the user if the
@@ -75,11 +69,8 @@ func New(s scenario.Script, changes []Change) (*Table, error) {
 		return nil, err
 	}
 	a := config.Algorithm
-	t := &Table{script: s, protocol: a.Protocol, margins: a.Margins, prices: a.Prices, realSystems: a.RealSystems}
-	if err := t.addChanges(slices.Concat([]Change{nil}, changes)); err != nil {
-		return nil, err
-	}
-	return t, nil
+	t := &Table{script: s, protocol: a.Protocol, margins: a.Margins, prices: a.Prices, realSystems: a.RealSystems, controls: map[timing]*ending{}}
+	return t, t.addChanges(slices.Concat([]Change{nil}, changes))
 }
 
 // Advise is like New, but chooses the changes: each disabled rule, the algorithm's remedies for safety, and, if the run
@@ -130,7 +121,11 @@ func (t *Table) Advance() (hasChanged bool, err error) {
 	case len(t.Rows) < len(t.trials):
 		t.current, err = t.start(len(t.Rows), timing{})
 	default:
-		t.current, err = t.startPair(t.unconfirmed[0], t.evidence[t.unconfirmed[0]].nextTiming())
+		row, timing := t.unconfirmed[0], t.evidence[t.unconfirmed[0]].nextTiming()
+		if t.unchanged(timing) == nil { // The run to compare with comes first.
+			row = 0
+		}
+		t.current, err = t.start(row, timing)
 	}
 	if err != nil || !t.current.advance() {
 		return false, err
@@ -138,43 +133,24 @@ func (t *Table) Advance() (hasChanged bool, err error) {
 
 	r := t.current
 	t.current = nil
-	end := r.finish()
+	r.finish()
 	switch {
 	case r.isOriginal():
 		t.addOriginal(r)
 		return true, nil
 	case r.rowIndex == 0:
-		t.controls = append(t.controls, control{r.timing, end})
-		t.current, err = t.start(r.controlFor, r.timing)
-		return false, err
+		t.controls[r.timing] = r.ending
+		return false, nil
 	}
-	return t.record(r.rowIndex, r.timing, end)
+	return t.record(r)
 }
 
-// startPair begins the replay of a row with some timing, or first the unchanged run with which it is to be compared.
-func (t *Table) startPair(row int, timing timing) (*replay, error) {
-	if t.unchanged(row, timing) != nil {
-		return t.start(row, timing)
-	}
-
-	r, err := t.start(0, timing)
-	if err == nil {
-		r.controlFor = row
-	}
-	return r, err
-}
-
-// unchanged returns the run with which a row's replay is compared, or nil if that has yet to be replayed.
-func (t *Table) unchanged(row int, timing timing) *ending {
-	if !t.evidence[row].needsControl(timing) {
+// unchanged returns the run with which another timing is compared, or nil if that has yet to be replayed. See [pair].
+func (t *Table) unchanged(timing timing) *ending {
+	if t.original.concern() != downtime {
 		return t.original.ending
 	}
-	for _, c := range t.controls {
-		if c.timing == timing {
-			return c.ending
-		}
-	}
-	return nil
+	return t.controls[timing]
 }
 
 // start begins a replay for the row with the given index.
@@ -189,8 +165,8 @@ func (t *Table) start(row int, timing timing) (*replay, error) {
 	}
 
 	r := &replay{
-		outcome: newOutcome(world), ending: &ending{}, script: &t.script, trial: t.trials[row], rowIndex: row,
-		timing: timing, firstIntervention: firstIntervention(&t.script),
+		outcome: newOutcome(world), ending: &ending{hasLoad: hasLoad(&t.script)}, script: &t.script, trial: t.trials[row], rowIndex: row,
+		timing: timing, firstIntervention: slices.IndexFunc(t.script.Actions, isIntervention),
 	}
 	if t.original == nil {
 		t.original = r
@@ -215,19 +191,20 @@ func (t *Table) addOriginal(r *replay) {
 }
 
 // record adds a replay to the evidence of a row, judges it anew, and queues what it still needs.
-func (t *Table) record(row int, replayed timing, end *ending) (hasChanged bool, err error) {
-	tr := t.trials[row]
+func (t *Table) record(r *replay) (hasChanged bool, err error) {
+	row, replayed, tr := r.rowIndex, r.timing, r.trial
 	longestRaised, lowers := t.timeoutsIn(tr.change)
 	switch {
 	case replayed.number > 0:
-		t.evidence[row].others = append(t.evidence[row].others, pair{t.unchanged(row, replayed), end})
+		t.evidence[row].others = append(t.evidence[row].others, pair{t.unchanged(replayed), r.ending})
 	case replayed.prolongation > 0:
-		t.evidence[row].prolonged = pair{t.unchanged(row, replayed), end}
+		t.evidence[row].prolonged = r.ending
 	default:
 		t.Rows, t.evidence = append(t.Rows, result.Row{}), append(t.evidence, &evidence{
-			own: pair{t.original.ending, end}, timings: t.Rows[0].Timings, lowersTimeouts: lowers, risksWrites: tr.risksWrites,
+			own: pair{t.original.ending, r.ending}, timings: t.Rows[0].Timings, lowersTimeouts: lowers, risksWrites: tr.risksWrites,
 			isManual: slices.ContainsFunc(t.script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Manual }),
 		})
+		t.evidence[row].isFragile = judge(t.evidence[row]).effect.Helps() && r.stopsAfterOneCrash()
 	}
 
 	e := t.evidence[row]
@@ -247,7 +224,7 @@ func (t *Table) record(row int, replayed timing, end *ending) (hasChanged bool, 
 	case isFinal:
 		t.moveOn(row)
 	case replayed.prolongation == 0 && e.needsProlonged():
-		t.current, err = t.startPair(row, timing{prolongation: max(prolongationMin, expiries*longestRaised)})
+		t.current, err = t.start(row, timing{prolongation: max(prolongationMin, expiries*longestRaised)})
 		return true, err
 	default:
 		t.unconfirmed = append(t.unconfirmed, row)

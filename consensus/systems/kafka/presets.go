@@ -1,6 +1,10 @@
 package kafka
 
-import "parley/consensus/spec"
+import (
+	"strconv"
+
+	"parley/consensus/spec"
+)
 
 var presets = []spec.Preset{{
 	Name: "kafka", Title: "Kafka defaults", IsReal: true,
@@ -15,3 +19,12 @@ var presets = []spec.Preset{{
 		{Option: "log.flush.interval.ms", Value: 30_000 * ms, Source: "vm.dirty_expire_centisecs=3000"},
 	},
 }}
+
+var realSystems = []spec.RealSystem{{Preset: "kafka", Name: "Kafka", Settings: flushConfig}}
+
+// flushConfig returns the only settings that differ from Parley's options. A broker looks at the flush interval only when
+// its scheduler runs, which by default is never.
+func flushConfig(value func(string) int64) []string {
+	interval := strconv.FormatInt(value("log.flush.interval.ms")/ms, 10)
+	return []string{"log.flush.interval.ms=" + interval, "log.flush.scheduler.interval.ms=" + interval}
+}

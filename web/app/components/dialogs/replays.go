@@ -101,7 +101,7 @@ func (c *Replays) fillTable(p *page.Page, rows []result.Row) {
 	}
 	shown, folded := result.Arrange(rows)
 	if len(folded) > 0 {
-		c.FoldLabel = texts.Sentence(result.FoldedLine(len(folded)))
+		c.FoldLabel = texts.Sentence(result.FoldedLine(folded))
 	}
 	if c.Dialog.IsUnfolded {
 		shown = append(shown, folded...)

@@ -73,11 +73,7 @@ func DescribeShortenedTimes(run *view.Run) string {
 
 // changedOptions describes the options at the start that differ from those of a preset, or else from their defaults.
 func changedOptions(run *view.Run, start *trace.State, preset []spec.PresetValue) (settings []string) {
-	usual := run.Protocol.Defaults()
-	for _, v := range preset {
-		usual[run.OptionIndex(v.Option)] = v.Value
-	}
-
+	usual := run.Protocol.ValuesWith(preset)
 	for i := range run.Protocol.Options {
 		if value := run.Cluster().Option(start, i); value != usual[i] {
 			settings = append(settings, OptionSetting(run, i, value))
