@@ -20,7 +20,7 @@ type ending struct {
 	hasLoad     bool
 
 	breaches, hidden []harm // the guarantees that did not hold; see findHarm
-	lost             int    // confirmed writes, including the missing ones; counted only under a load
+	lost, kept       int    // confirmed writes; the missing ones count as lost, and both only under a load
 	stall            string // see describeStall
 	isStallAllowed   bool   // the settings explain it
 	incidents        []harm // see replay.findIncidents
@@ -90,7 +90,7 @@ func (r *replay) finish() {
 	e.isChecked = e.isWhole && v.UnknownReason() == "" && (r.hasSettled || r.original.concern() != stalled)
 	e.breaches, e.hidden = findHarm(&v, e.hasLoad)
 	if e.harmedAt = r.firstHarm(&v); e.hasLoad {
-		e.lost = v.Lost + v.Missing
+		e.lost, e.kept = v.Lost+v.Missing, v.Confirmed
 	}
 
 	if e.isWhole {
@@ -170,7 +170,7 @@ func (e *ending) rowFor(effect result.Effect, original *ending) result.Row {
 		return f.Kind != availability.FoundOutage && (len(e.breaches) > 0 || e != original && len(original.findings.Of(f.Kind)) > 0)
 	})
 
-	row.Effect, row.HasLoad, row.Lost, row.Outage = effect, e.hasLoad, e.lost, findings.Total()
+	row.Effect, row.HasLoad, row.Lost = effect, e.hasLoad, e.lost
 	row.Harm = append(linesOf(shown), findings.Lines(&e.setup)...)
 	switch {
 	case original.lost > 0 && e.lost == 0 && e.isWhole:
@@ -197,7 +197,7 @@ func (j *judgment) row(own pair, prices []string) result.Row {
 		row.Price = nil
 	}
 
-	if j.reason != "" {
+	if j.reason != "" && (row.HasLoad || j.effect != result.Lucky) { // Without load, a lucky row has no figures to explain.
 		row.Remarks = slices.Concat(row.Remarks, []string{j.reason})
 	}
 	return row

@@ -73,3 +73,12 @@ func BenchmarkIncidents(b *testing.B) {
 		}
 	}
 }
+
+func TestARunOfAFullHourKeepsTheWarningOfACrash(t *testing.T) {
+	script := "engine quorum\nnodes 3\noption write-level one\noption read-level one\npace 5/s\nfor 1h\n" +
+		"at 1s partition n1\nat 2s request c1 via n1: set x 1\nat 3s pace 0/s\nat 4s wipe n1\nat 5s heal all\n"
+	s := parse(script)
+	if row := rowsOf(s, changeOf(s, "option write-level all"))[1]; !row.IsFragile {
+		t.Errorf("got %s", row.Cells())
+	}
+}

@@ -34,7 +34,7 @@ type judgment struct {
 
 	// These are set only if the change helps.
 	gain      result.Gain // turns "Prevents it" into "Shortens it"
-	warning   string      // turns any words into "Helps here, but…", or is added to the gain; so does ending.caution
+	warning   string      // gives "Helps here, but…", or follows the gain; so does a setting that is unsafe, see replay.warning
 	isFragile bool        // adds "but one crash then stops all writes"
 	otherHarm []harm      // "Can still happen": the first of each kind that the user's run did not have
 }
@@ -43,7 +43,8 @@ type judgment struct {
 //
 //  1. Is the user's harm gone in the script as it is? If not: NoDifference or Fails, or Helped if it is much smaller.
 //  2. Does it stay away after the script's end? If not: Fails.
-//  3. Does it stay away with other timings? If not: Lucky. If so: Prevents, or Helped if too few could be tried.
+//  3. Does it stay away with other timings? If not: Lucky, or Helped if no write is lost there either.
+//     If so: Prevents, or Helped if too few were tried.
 //
 // The effects read "Prevents it", "Helped in this run", "Only by luck" and, for Unknown, "Inconclusive". A row that Fails
 // lists its harm instead. An outage counts as gone if it is a third shorter.
@@ -100,9 +101,9 @@ func (e *evidence) judgeOwn() judgment {
 		return only(result.Fails)
 	}
 
-	// It is gone, but that proves little if the faults struck differently. One that misses the leader causes no outage anyway.
-	// And a loss is often a matter of milliseconds, which the few timings of a long run cannot rule out.
-	// Nor are they spent on a fragile cure for a loss, whose words they would not improve.
+	// It is gone, but that proves little if the faults struck differently. One that misses the leader causes no outage anyway;
+	// under a load, only the first fault has to meet it. A loss is often a matter of milliseconds, which the few timings of a
+	// long run cannot rule out. Nor are they spent on a fragile cure for a loss, whose words they would not improve.
 	switch {
 	case after.hasDiverged && e.concern() == downtime:
 		return only(result.Unknown)
@@ -165,16 +166,17 @@ func (e *evidence) judgeOthers(j judgment) judgment {
 	var counted, tested int     // the timings that tell anything, and those that have the harm without the change
 	var failures []*ending      // the outage is not shortened
 	var left consensus.Duration // the most outage in a timing that the change passes
+	otherTiming := phrase.Format("This happens with another timing.")
 
 	for _, p := range e.others {
 		switch {
 		case e.isWorse(p):
-			return judgment{effect: result.Fails, shown: p.changed, reason: phrase.Format("This happens with another timing.")}
+			return judgment{effect: result.Fails, shown: p.changed, reason: otherTiming}
 		case !e.isComparable(p):
 		case e.repeatsKind(p.changed) && p.unchanged.lost > 0 && p.changed.lost == 0: // Only the lesser harm is back.
 			return e.helps(result.Helped)
 		case e.repeatsKind(p.changed) || e.leavesOutage(p) && j.gain.After == 0:
-			return judgment{effect: result.Lucky, shown: p.changed}
+			return judgment{effect: result.Lucky, shown: p.changed, reason: otherTiming}
 		case e.leavesOutage(p):
 			counted, tested, failures = counted+1, tested+1, append(failures, p.changed)
 		case p.changed.isChecked:
@@ -190,7 +192,7 @@ func (e *evidence) judgeOthers(j judgment) judgment {
 	toCome := e.timings - len(e.others)
 	switch {
 	case 4*len(failures) > tested+toCome:
-		return judgment{effect: result.Lucky, shown: failures[0]}
+		return judgment{effect: result.Lucky, shown: failures[0], reason: otherTiming}
 	case toCome > 0:
 		return j
 	case e.concern() == downtime && 4*tested < e.timings: // Any change would seem to cure bad luck.
@@ -240,11 +242,13 @@ func (e *evidence) leavesOutage(p pair) bool {
 	return (e.hasOutage(p.unchanged) || e.hasOutage(p.changed)) && !isShorter
 }
 
-// lessensDamage reports whether the change loses a third fewer writes, or shortens a long outage by a third and loses no more.
+// lessensDamage reports whether the change loses a third fewer writes, also in proportion to those that it keeps, or shortens
+// a long outage by a third and loses no more.
 func (e *evidence) lessensDamage() bool {
 	before, after := e.own.unchanged, e.own.changed
 	isShorter := before.has(outage) && isClearlyShorter(after.outages.Total(), before.outages.Total())
-	return before.lost > 0 && 3*after.lost <= 2*before.lost || isShorter && (after.lost <= before.lost || e.risksWrites)
+	losesLess := before.lost > 0 && 3*after.lost <= 2*before.lost && 3*after.lost*before.kept <= 2*before.lost*after.kept
+	return losesLess || isShorter && (after.lost <= before.lost || e.risksWrites)
 }
 
 // gain reports whether outages are gone or clearly shorter, and returns the figures if any is left.
