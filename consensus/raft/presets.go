@@ -37,7 +37,7 @@ var presets = []spec.Preset{
 		Name: "hashicorp", Title: "hashicorp/raft defaults", IsReal: true,
 		Description: "The defaults of hashicorp/raft 1.7. Its leaders check their quorum twice as often, and the application chooses how to read.",
 		Values: []spec.PresetValue{
-			{Option: "election-timeout-min", Value: 1000 * ms, Source: "Config.HeartbeatTimeout: 1 s", Setting: "HeartbeatTimeout"},
+			{Option: "election-timeout-min", Value: 1000 * ms, Source: "Config.HeartbeatTimeout: 1 s", Setting: "HeartbeatTimeout ElectionTimeout"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × Config.HeartbeatTimeout"},
 			{Option: "heartbeat", Value: 100 * ms, Source: "Config.HeartbeatTimeout / 10"},
 			{Option: "pre-vote", Value: 1, Source: "Config.PreVoteDisabled: false"},

@@ -15,8 +15,10 @@ type PresetValue struct {
 	Value  int64
 	Source string
 
-	// Setting is the real setting that the option stands for, or "". Its unit can differ; Source has its real value.
+	// Setting is the real setting that the option stands for, or "". If there are several, spaces separate them.
 	Setting string
+	// Scale is the time that 1 of a Setting without a unit stands for, unless that is a millisecond.
+	Scale int64
 	// IsShortened marks a timeout that decides when an outage begins or ends, and whose default in Parley is shorter.
 	IsShortened bool
 }
@@ -46,6 +48,27 @@ func (p *Protocol) ValuesWith(preset []PresetValue) []int64 {
 		values[p.OptionIndex(v.Option)] = v.Value
 	}
 	return values
+}
+
+// NearestPreset returns the preset from which the fewest of the values differ, or nil if none is nearer than the defaults.
+// A value that is neither the preset's nor the default counts against both, so a user's own timeouts change nothing.
+func (p *Protocol) NearestPreset(values []int64) (nearest *Preset) {
+	distance := func(preset []PresetValue) (count int) {
+		for i, value := range p.ValuesWith(preset) {
+			if values[i] != value {
+				count++
+			}
+		}
+		return count
+	}
+
+	least := distance(nil)
+	for i := range p.Presets {
+		if d := distance(p.Presets[i].Values); d < least {
+			nearest, least = &p.Presets[i], d
+		}
+	}
+	return nearest
 }
 
 // isOwnValue reports whether a value of option i is its default, or comes from a preset that is not a real system's.

@@ -22,7 +22,7 @@ var readable = map[string][]string{
 		// Words and tables.
 		"Name Title TermWord IndexWord LeaderWord SyncedTermWord TermText StatusText CountsFromZero ColoredByValue Headlines NotServingSentence Responses",
 		"Rules Rule Invariants IsSafe IsBrokenBy Messages Roles Timers Operations Pseudocode Lies LieInfo Byzantine LocalReadRule LogRetentionRule",
-		"Options OptionIndex OptionIndexByPurpose Defaults ValuesWith DefiningOptions Presets UnscaledPreset UnmetRequirement Relaxations Remedies AllowsDuplicates",
+		"Options OptionIndex OptionIndexByPurpose Defaults ValuesWith NearestPreset DefiningOptions Presets UnscaledPreset UnmetRequirement Relaxations Remedies AllowsDuplicates",
 		// Nodes and quorums.
 		"Tiers TierOf TierWith HasFixedTiers HasDuty ChangesMembers Proposer Quorum Quorums",
 		// Behavior. TestAlgorithmKnowledgeIsConfined limits the first four to a few files.

@@ -10,28 +10,14 @@ import (
 	"parley/internal/phrase"
 )
 
-// realSystem returns the system that the script is about and its preset, or nil. A script does not keep the name of its
-// preset, but it sets every option that the preset has.
-func (t *Table) realSystem() (*spec.RealSystem, *spec.Preset) {
-	isUnset := func(v spec.PresetValue) bool {
-		return !slices.ContainsFunc(t.script.Setup.Options, func(o scenario.Option) bool { return o.Name == v.Option })
-	}
-	for i := range t.realSystems {
-		for j := range t.protocol.Presets {
-			if preset := &t.protocol.Presets[j]; preset.Name == t.realSystems[i].Preset && !slices.ContainsFunc(preset.Values, isUnset) {
-				return &t.realSystems[i], preset
-			}
-		}
-	}
-	return nil, nil
-}
-
 // addRealSettings makes a row that helps say how to make its change in the real system, or that there is no way.
 func (t *Table) addRealSettings(row *result.Row, c Change) {
-	system, preset := t.realSystem()
-	if system == nil || !row.Effect.Helps() {
+	preset := t.protocol.NearestPreset(settingsAt(t.script, t.protocol, t.script.End()).Options)
+	i := slices.IndexFunc(t.realSystems, func(s spec.RealSystem) bool { return preset != nil && s.Preset == preset.Name })
+	if i < 0 || !row.Effect.Helps() {
 		return
 	}
+	system := &t.realSystems[i]
 
 	// A change back to what the system does anyway needs no setting.
 	row.LacksSetting = slices.ContainsFunc(c, func(a scenario.Action) bool {

@@ -22,6 +22,9 @@ func TestARowSaysHowToMakeItsChangeInTheRealSystem(t *testing.T) {
 		{"preset hashicorp", quarter, "In hashicorp/raft, set HeartbeatTimeout=250ms, ElectionTimeout=250ms, LeaderLeaseTimeout=125ms."},
 		{"engine zab\npreset zookeeper", slices.Concat(setOption("sync-limit", 5000*ms), setOption("heartbeat", 500*ms)), "In ZooKeeper, set tickTime=1000, initLimit=20."},
 		{"preset hashicorp", setOption("parallel-write", 1), "hashicorp/raft has no such setting"},
+		{"option election-timeout-min 1s\noption election-timeout-max 2s\noption heartbeat 100ms\noption pre-vote on\noption check-quorum on\n" +
+			"option leader-stickiness on\noption inflight 2\noption heartbeat-thread on\noption snapshot-every 8192\noption snapshot-keeps 10240",
+			setOption("parallel-write", 1), "hashicorp/raft has no such setting"},
 		{"preset etcd\noption check-quorum off", setOption("check-quorum", 1), ""},
 		{"option pre-vote on", quarter, ""},
 	} {

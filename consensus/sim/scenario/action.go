@@ -262,7 +262,7 @@ func (a *Action) parseField(field Field, s *scanner) (err error) {
 		a.Text = s.next()
 	case FieldOption:
 		a.Text = s.next()
-		return cmp.Or(realSettingError(s.protocol, a.Text), checkName(a.Text, "option"))
+		return cmp.Or(realSettingError(s.protocol, a.Text, *s), checkOptionName(s.protocol, a.Text))
 	case FieldOptionValue:
 		a.Value, a.Verbatim, err = s.nextOptionValue(a.Text)
 	case FieldParameterValue:

@@ -76,6 +76,9 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		err = checkName(p.preset, word)
 	case "option":
 		o := Option{Name: s.next()}
+		if hint := p.explainRealSetting(o.Name, *s); hint != nil {
+			return hint
+		}
 		o.Value, o.Verbatim, err = s.nextOptionValue(o.Name)
 
 		// As in a configuration file, the last line for an option counts. So a line of the what-if table can be pasted.
@@ -84,7 +87,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		delete(p.settingLines, "option "+o.Name)
 
 		// Options and rules are recorded by name, because a script may have such a line for each of them.
-		return cmp.Or(p.explainRealSetting(o.Name), checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
+		return cmp.Or(checkOptionName(p.protocol, o.Name), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
 	case "off":
 		rule := s.next()
 		setup.RulesOff = append(setup.RulesOff, rule)
@@ -336,6 +339,15 @@ func (p *parser) expandPreset() error {
 		if _, isOverridden := p.settingLines["option "+v.Option]; !isOverridden {
 			p.script.Setup.Options = append(p.script.Setup.Options, Option{Name: v.Option, Value: v.Value})
 		}
+	}
+
+	// Real systems have one setting for both ends of the election timeout. With equal ends, votes would split for good.
+	setup, liveness := &p.script.Setup, &p.protocol.Liveness
+	_, setsMin := p.settingLines["option "+liveness.ElectionTimeoutMin]
+	_, setsMax := p.settingLines["option "+liveness.ElectionTimeoutMax]
+	if setsMin && !setsMax && liveness.ElectionTimeoutMax != "" {
+		longest := longestElectionTimeout(p.protocol, &p.protocol.Presets[i], setup.OptionValue(p.protocol, liveness.ElectionTimeoutMin))
+		setup.Options = append(slices.DeleteFunc(setup.Options, func(o Option) bool { return o.Name == longest.Name }), longest)
 	}
 	return nil
 }

@@ -105,6 +105,7 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 	}
 
 	ungrouped := ParameterGroup{Title: texts.Get("dials.options"), StartsClosed: true}
+	values := forms.Options(&w.Side().Run, w.Side().State())
 	for i, o := range protocol.Options {
 		group := &ungrouped
 		if title := texts.Say(o.Group); title != "" {
@@ -118,7 +119,7 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 
 		parameter := newOption(w, i)
 		if activePreset != nil {
-			citePreset(&parameter, activePreset, o.Name)
+			citePreset(&parameter, activePreset, o.Name, values[i])
 		}
 		group.Parameters = append(group.Parameters, parameter)
 		group.HasLinkedOption = group.HasLinkedOption || o.Name == w.NamedByLink
@@ -137,21 +138,21 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 	return groups
 }
 
-// presetButtons returns a button for each preset of the algorithm. active is the preset whose values the run has, or nil.
+// presetButtons returns a button for each preset of the algorithm. active is the run's preset, or nil.
 func presetButtons(w *workspace.Workspace) (buttons []widget.Button, active *spec.Preset) {
 	s := w.Side()
-	for _, preset := range s.Run.Protocol.Presets {
-		values := s.Run.Protocol.Defaults()
-		for _, v := range preset.Values {
-			values[s.Run.OptionIndex(v.Option)] = v.Value
-		}
-		isActive := slices.Equal(values, forms.Options(&s.Run, s.State()))
-		if isActive {
-			active = &preset
+	current := forms.Options(&s.Run, s.State())
+	active = s.Run.Protocol.NearestPreset(current)
+
+	for i := range s.Run.Protocol.Presets {
+		preset := &s.Run.Protocol.Presets[i]
+		values := s.Run.Protocol.ValuesWith(preset.Values)
+		if slices.Equal(values, current) { // It may be the one that has the defaults.
+			active = preset
 		}
 		buttons = append(buttons, widget.Button{
 			Name: preset.Name, Label: texts.Say(preset.Title), Description: texts.Say(preset.Description),
-			Pressed: isActive, Do: func() { w.Actions.SetOptions(values) },
+			Pressed: preset == active, Do: func() { w.Actions.SetOptions(values) },
 		})
 	}
 
@@ -160,16 +161,16 @@ func presetButtons(w *workspace.Workspace) (buttons []widget.Button, active *spe
 		defaults := s.Run.Protocol.Defaults()
 		buttons = append(buttons, widget.Button{
 			Name: "defaults", Label: texts.Get("dials.defaults"), Description: texts.Get("dials.defaults.says"),
-			Pressed: slices.Equal(defaults, forms.Options(&s.Run, s.State())), Do: func() { w.Actions.SetOptions(defaults) },
+			Pressed: slices.Equal(defaults, current), Do: func() { w.Actions.SetOptions(defaults) },
 		})
 	}
 	return buttons, active
 }
 
-// citePreset names the preset as the source of the option's value, if the preset sets that option.
-func citePreset(d *Parameter, preset *spec.Preset, option string) {
+// citePreset names the preset as the source of the option's value, if it comes from there.
+func citePreset(d *Parameter, preset *spec.Preset, option string, value int64) {
 	for _, v := range preset.Values {
-		if v.Option == option {
+		if v.Option == option && v.Value == value {
 			d.Source = texts.Get("list.value", "name", texts.Say(preset.Title), "value", texts.Say(v.Source))
 		}
 	}

@@ -1,28 +1,31 @@
 package narrate
 
 import (
-	"slices"
 	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/faults"
-	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
 
 // DescribeSetup returns a sentence with the algorithm, and the settings in which a run begins differently from the defaults.
-// What its script sets at time 0 is among them. A preset stands for its options, if that makes the list shorter.
+// What its script sets at time 0 is among them. The nearest preset stands for its options.
 func DescribeSetup(run *view.Run) string {
 	startEvents := run.CountEventsUntil(0)
 	start := run.State(startEvents)
 
-	settings := changedOptions(run, start, nil)
-	for _, preset := range run.Protocol.Presets {
-		if others := changedOptions(run, start, preset.Values); len(others)+1 < len(settings) {
-			settings = slices.Insert(others, 0, run.Lang.Get("overview.preset", "name", run.Lang.Say(preset.Title)))
+	var settings []string
+	values, usual := optionValues(run, start), run.Protocol.Defaults()
+	if preset := run.Protocol.NearestPreset(values); preset != nil {
+		settings = []string{run.Lang.Get("overview.preset", "name", run.Lang.Say(preset.Title))}
+		usual = run.Protocol.ValuesWith(preset.Values)
+	}
+	for i, value := range values {
+		if value != usual[i] {
+			settings = append(settings, OptionSetting(run, i, value))
 		}
 	}
 
@@ -59,27 +62,19 @@ func DescribeSetup(run *view.Run) string {
 // DescribeShortenedTimes returns a sentence that names the preset with the real times, or "" if the run begins with none of
 // Parley's shortened timeouts.
 func DescribeShortenedTimes(run *view.Run) string {
-	start := run.State(run.CountEventsUntil(0))
-	values := run.Protocol.Defaults()
-	for i := range values {
-		values[i] = run.Cluster().Option(start, i)
-	}
-
+	values := optionValues(run, run.State(run.CountEventsUntil(0)))
 	if name := run.Protocol.UnscaledPreset(values); name != "" {
 		return run.Lang.Get("overview.shortened", "name", name)
 	}
 	return ""
 }
 
-// changedOptions describes the options at the start that differ from those of a preset, or else from their defaults.
-func changedOptions(run *view.Run, start *trace.State, preset []spec.PresetValue) (settings []string) {
-	usual := run.Protocol.ValuesWith(preset)
-	for i := range run.Protocol.Options {
-		if value := run.Cluster().Option(start, i); value != usual[i] {
-			settings = append(settings, OptionSetting(run, i, value))
-		}
+func optionValues(run *view.Run, st *trace.State) []int64 {
+	values := run.Protocol.Defaults()
+	for i := range values {
+		values[i] = run.Cluster().Option(st, i)
 	}
-	return settings
+	return values
 }
 
 // OptionSetting describes the value of option i: "PreVote = off".
