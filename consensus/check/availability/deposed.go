@@ -21,7 +21,7 @@ func (d *depositions) excuse(until consensus.Time) { d.excusedUntil = max(d.excu
 
 // contest returns how long after a node's timeout or election the leader may still change without a new cause.
 func (m *Meter) contest() consensus.Duration {
-	return max(contestMin, outageLatencies*m.networks.valueAt(m.now))
+	return max(contestMin, outageLatencies*m.latency)
 }
 
 // observeRole notes a deposition. before are the usable leaders before the event, and m.usable those after it.

@@ -44,7 +44,8 @@ func (m *Meter) observeResponse(e *trace.Event, invokedAt consensus.Time) {
 		return
 	}
 
-	isSlow := took >= max(slowMin, slowFactor*s.fastest)
+	// A request may have arrived just as a pause between blocks began.
+	isSlow := took >= max(slowMin, slowFactor*s.fastest)+m.blockPauses.valueAt(invokedAt)
 	if isSlow == s.periods.isOpen() {
 		s.streak = 0
 	} else if s.streak++; s.streak == 1 {

@@ -440,6 +440,8 @@ func (s *Fuzzer) drawOptions(setup *scenario.Setup) {
 
 		value := option.Min + s.rand.Below(min(option.Max-option.Min, 3)+1)
 		switch {
+		case option.Name == p.Liveness.BlockPause: // none, or up to 240 ms, so that a run still has many blocks
+			value *= int64(5*consensus.Millisecond) << s.rand.Below(5)
 		case option.Unit == "ms": // from a fifth of the default to about 25 times the default
 			value = max(option.Min, min(option.Default/5<<s.rand.Below(8), option.Max))
 		case isQuorumSize && overlapRuleOff:

@@ -39,3 +39,23 @@ func TestSettingsRangeOverOrdersOfMagnitude(t *testing.T) {
 		}
 	}
 }
+
+func TestSomeRunsPauseAfterEachBlock(t *testing.T) {
+	setup := scenario.Defaults()
+	setup.Engine = "tendermint"
+	s, err := New(setup, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const runs = 200
+	pausing := 0
+	for range runs {
+		if run := s.drawScript(); run.Setup.OptionValue(s.protocol, "timeout-commit") > 0 {
+			pausing++
+		}
+	}
+	if pausing < runs/10 || pausing > runs/2 {
+		t.Errorf("%d of %d runs have a pause", pausing, runs)
+	}
+}

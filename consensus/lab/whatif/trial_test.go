@@ -71,7 +71,7 @@ func TestExtendedRemediesAtRealScale(t *testing.T) {
 		want   []string // in this order
 	}{
 		"slow Sentinels":   {slowSentinels, []string{"failover-timeout 90000 | Shortens it from 30.3 s to 15.4 s", "after 15s instead of 30s"}},
-		"a dead proposer":  {deadProposer, []string{"round-delta 250ms | Shortens the longest outage from 4.3 s to 2."}},
+		"a dead proposer":  {deadProposer, []string{"round-delta 250ms | Shortens the longest outage from 5.3 s to 3."}},
 		"levels at ALL":    {levelsAtAll, []string{"(R): QUORUM, ", "(W): QUORUM | Helps", "asks fewer replicas", "on fewer replicas"}},
 		"no replica":       {noReplica, []string{"min-replicas-to-write: 0 | Shortens it from 1 min 2 s to 10.2 s, but writes are less safe", "which are then lost"}},
 		"two brokers down": {twoBrokersDown, []string{"min.insync.replicas: 1 | Shortens it from 1 min 5 s to 7.6 s, but writes are less safe", "is lost with them"}},

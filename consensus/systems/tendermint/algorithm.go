@@ -38,12 +38,18 @@ func (t *Tendermint) startRound(round int, out *consensus.Effects) {
 }
 
 // uponRoundStart: the proposer proposes, and the others wait for its proposal (lines 14 to 21). Round 0 waits until
-// there is a command, or until another node has begun. So an idle cluster decides no empty blocks.
+// there is a command and the pause is over, or until another node has begun. So an idle cluster decides no empty blocks,
+// and a node that has decided late does not stay behind by its pause.
 func (t *Tendermint) uponRoundStart(out *consensus.Effects) bool {
 	if t.appliedOnce.roundBegun || t.isIdle() {
 		return false
 	}
 	t.appliedOnce.roundBegun = true
+	if t.isPausing {
+		t.isPausing = false
+		out.CancelTimer(CommitTimer)
+	}
+
 	if t.proposer(t.term()) != t.id {
 		t.fireRule(out, ruleStartRound, 0, nilValue, uint32(t.proposer(t.term())))
 		t.scheduleTimeout(ProposeTimer, t.options.proposeTimeout, out) // line 21
@@ -71,9 +77,17 @@ func (t *Tendermint) proposeBlock(out *consensus.Effects) {
 	t.broadcast(proposal, out) // line 19
 }
 
-// isIdle reports whether the node is in round 0, and has neither a command nor a statement of the present height.
+// isIdle reports whether the node is in round 0, has no statement of the present height, and pauses or has no command.
 func (t *Tendermint) isIdle() bool {
-	return t.round == 0 && len(t.pool) == 0 && len(t.messageLog.ofHeight(t.height)) == 0
+	return t.round == 0 && (t.isPausing || len(t.pool) == 0) && len(t.messageLog.ofHeight(t.height)) == 0
+}
+
+// pause delays the present height by CometBFT's timeout_commit. The paper has no such pause.
+func (t *Tendermint) pause(out *consensus.Effects) {
+	if t.options.commitTimeout > 0 {
+		t.isPausing = true
+		out.SetTimer(CommitTimer, t.options.commitTimeout)
+	}
 }
 
 // uponNewProposal: a node prevotes for a new block, unless it is locked on another one (lines 22 to 27).
@@ -198,6 +212,7 @@ func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 		t.writeRecord(recordDecided, certificate, out)
 		const respondToClients = true
 		t.decide(certificate, respondToClients, out)
+		t.pause(out)
 		return true
 	}
 	return false

@@ -28,7 +28,7 @@
 //	inspect.go     the state that the page and the tests see
 //
 // The differences from the paper: all nodes have the same voting power, heights count from 1, a height begins only when
-// there is something to decide, and a node can crash and start again from its disk.
+// there is something to decide, a node may pause after each block, and it can crash and start again from its disk.
 //
 // The page lists the known differences from CometBFT beside the settings. See differences.tendermint in web/texts/en.txt.
 package tendermint

@@ -12,6 +12,7 @@ const (
 	optTimeoutDelta
 	optGossipInterval
 	optCommandsPerBlock
+	optCommitTimeout
 	optCount
 )
 
@@ -39,12 +40,17 @@ var optionTable = [optCount]spec.OptionInfo{
 		Name: "block-size", Label: "Commands per block", Default: BlockMax, Min: 1, Max: BlockMax,
 		Description: "A proposer puts at most this many commands into a block.",
 	},
+	optCommitTimeout: {
+		Name: "timeout-commit", Label: "Pause after a block", Unit: "ms", Max: 3_600_000 * ms,
+		Description: "After each block, a node waits this long before it begins the next height, unless another node has begun it.",
+	},
 }
 
 // options are the values of the options in optionTable.
 type options struct {
 	proposeTimeout, voteTimeout consensus.Duration // in round 0
 	timeoutDelta                consensus.Duration // added to the timeouts in each further round
+	commitTimeout               consensus.Duration // the pause after a block, or 0
 	gossipInterval              consensus.Duration
 	commandsPerBlock            int
 }
@@ -54,6 +60,6 @@ func readOptions(values []int64) options {
 	return options{
 		proposeTimeout: consensus.Duration(value(optProposeTimeout)), voteTimeout: consensus.Duration(value(optVoteTimeout)),
 		timeoutDelta: consensus.Duration(value(optTimeoutDelta)), gossipInterval: consensus.Duration(value(optGossipInterval)),
-		commandsPerBlock: int(value(optCommandsPerBlock)),
+		commandsPerBlock: int(value(optCommandsPerBlock)), commitTimeout: consensus.Duration(value(optCommitTimeout)),
 	}
 }

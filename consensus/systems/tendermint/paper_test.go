@@ -21,6 +21,8 @@ type node struct {
 	timers map[consensus.TimerID]consensus.Duration
 	last   consensus.Effects
 	seen   observer
+
+	optionValues []int64 // nil: the defaults
 }
 
 func newNode(t *testing.T, id consensus.NodeID) *node {
@@ -31,7 +33,7 @@ func newNode(t *testing.T, id consensus.NodeID) *node {
 
 // restart crashes the node, and starts it from its disk.
 func (n *node) restart() {
-	config := consensus.Config{ID: n.id, Nodes: consensus.SetOf(1, 2, 3, 4), Machine: kv.Type().New(), Settings: consensus.Settings{Off: n.rulesOff}}
+	config := consensus.Config{ID: n.id, Nodes: consensus.SetOf(1, 2, 3, 4), Machine: kv.Type().New(), Settings: consensus.Settings{Options: n.optionValues, Off: n.rulesOff}}
 	n.Tendermint, n.timers = New(config).(*Tendermint), map[consensus.TimerID]consensus.Duration{}
 	n.seen = observer{}
 	n.take(consensus.Input{Kind: consensus.InputStart, Disk: n.disk})
@@ -450,4 +452,39 @@ func FuzzMessages(f *testing.F) {
 		n.restart()
 		n.Inspect()
 	})
+}
+
+func TestThePauseAfterABlock(t *testing.T) {
+	// N2 proposes at height 2. It has a command for that, and so has N3.
+	paused := func(id consensus.NodeID) *node {
+		n := &node{Tendermint: &Tendermint{id: id}, t: t}
+		for _, o := range optionTable {
+			n.optionValues = append(n.optionValues, o.Default)
+		}
+		n.optionValues[optCommitTimeout] = 1000 * ms
+		n.restart()
+		n.check(!n.runs(CommitTimer), "the first height has no pause")
+
+		n.proposal(0, "blue", noRound)
+		n.votes(KindPrecommit, 0, "blue", n.others()...)
+		n.sent = nil
+		n.command("green")
+		n.check(n.height == 2 && n.timers[CommitTimer] == 1000*milli && !n.runs(ProposeTimer), "it pauses")
+		return n
+	}
+
+	proposer := paused(2)
+	proposer.restart()
+	proposer.command("green")
+	proposer.says()
+	proposer.timeout(CommitTimer)
+	proposer.says("proposal 2.0 green -1", "prevote 2.0 green")
+
+	late := paused(3)
+	late.proposal(0, "green", noRound)
+	late.says("prevote 2.0 green")
+	late.check(!late.runs(CommitTimer), "the pause is over once another node has begun")
+
+	late.restart()
+	late.check(!late.runs(CommitTimer), "a restart within a height has no pause")
 }

@@ -63,6 +63,11 @@ func (t *Tendermint) start(disk []byte, out *consensus.Effects) {
 	}
 	t.fireRule(out, ruleRestart, outcome, nilValue, 0)
 	t.scheduleGossip(out)
+
+	// The disk does not say when the last block was decided, so the pause begins again.
+	if len(t.decision) > 0 && t.isIdle() {
+		t.pause(out)
+	}
 }
 
 // replayDisk restores the state from the records of a disk, up to the first damaged one.

@@ -24,6 +24,7 @@ type Tendermint struct {
 	validValue  []consensus.Entry
 	validRound  int
 
+	isPausing   bool // while CommitTimer runs
 	appliedOnce onceFlags
 	lastVote    value // in this round
 
@@ -84,6 +85,7 @@ const (
 	PrecommitTimer
 	GossipTimer
 	DeadlineTimer
+	CommitTimer
 )
 
 // New returns a node that waits for InputStart (lines 1 to 9).
@@ -155,6 +157,8 @@ func (t *Tendermint) handleTimer(timer consensus.TimerID, now consensus.Time, ou
 		t.onTimeoutPrevote(out)
 	case PrecommitTimer:
 		t.onTimeoutPrecommit(out)
+	case CommitTimer:
+		t.isPausing = false
 	case GossipTimer:
 		t.sendStatus(out)
 	case DeadlineTimer:
