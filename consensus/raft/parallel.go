@@ -6,6 +6,12 @@ import (
 	"parley/consensus"
 )
 
+// unsyncedWrite is a leader's write that is not durable yet.
+type unsyncedWrite struct {
+	position // the end of the log that it holds
+	beganAt  consensus.Time
+}
+
 // writesInBackground reports whether the server is a leader that keeps working while its disk writes.
 func (r *Raft) writesInBackground() bool {
 	return (r.opt.parallelWrite || r.opt.heartbeatThread) && r.role == Leader && !r.rulesOff.Has(rulePersist)
@@ -29,6 +35,25 @@ func (r *Raft) lastSendable() consensus.Index {
 	return r.log.lastIndex()
 }
 
+// queueBehindSlowWrite: the host overlaps writes, but etcd and hashicorp/raft make one at a time. So once a write has taken
+// a heartbeat interval, later records wait until the disk is idle, and then go into one write.
+func (r *Raft) queueBehindSlowWrite(termChanged bool, out *consensus.Effects) {
+	isBusy := len(r.unsyncedWrites) > 0
+	isSlow := isBusy && (len(r.queuedWrite) > 0 || r.now-r.unsyncedWrites[0].beganAt >= r.opt.heartbeat)
+	mayQueue := (r.opt.heartbeatsWait || r.opt.heartbeatThread) && r.writesInBackground() && !termChanged
+
+	switch {
+	case out.Replace: // it includes the queued records
+		r.queuedWrite = nil
+	case isSlow && (mayQueue || len(out.Write) == 0):
+		r.queuedWrite = append(r.queuedWrite, out.Write...)
+		out.Write = out.Write[:0]
+	default:
+		out.Write = slices.Insert(out.Write, 0, r.queuedWrite...)
+		r.queuedWrite = nil
+	}
+}
+
 // startBackgroundWrite: a leader may send an entry before it is on its own disk, but must not count its own copy until
 // then. A majority of followers can even commit the entry without the leader (thesis 10.2.1). The result reports whether
 // the messages of this step leave at once. If the term changed, they wait until the term and the vote are durable.
@@ -36,7 +61,7 @@ func (r *Raft) startBackgroundWrite(termChanged bool, out *consensus.Effects) bo
 	if r.opt.heartbeatsWait && len(r.unsyncedWrites) == 0 {
 		r.diskBusySince = r.now
 	}
-	r.unsyncedWrites = append(r.unsyncedWrites, position{r.log.lastIndex(), r.term})
+	r.unsyncedWrites = append(r.unsyncedWrites, unsyncedWrite{position{r.log.lastIndex(), r.term}, r.now})
 	out.Confirm, out.AsyncWrite = true, !termChanged
 
 	if out.AsyncWrite && r.opt.heartbeatThread {

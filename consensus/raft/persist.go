@@ -192,6 +192,7 @@ func (r *Raft) saveTermAndVote(out *consensus.Effects) {
 // holds the messages back until the write is durable, unless the rule is off.
 func (r *Raft) persistBeforeReply(termChanged bool, out *consensus.Effects) {
 	r.saveTermAndVote(out)
+	r.queueBehindSlowWrite(termChanged, out)
 	if len(out.Write) == 0 {
 		return
 	}

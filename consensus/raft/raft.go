@@ -54,9 +54,10 @@ type Raft struct {
 	round           uint32           // the number of the last round of heartbeats that confirms the leadership
 	lease           lease
 
-	pendingReads   []pendingRead  // reads that wait at a leader or a follower
-	unsyncedWrites []position     // the end of the log at each write that is not durable yet, oldest first
-	diskBusySince  consensus.Time // when the disk began or last finished one of those writes; only with heartbeatsWait
+	pendingReads   []pendingRead   // reads that wait at a leader or a follower
+	unsyncedWrites []unsyncedWrite // oldest first
+	queuedWrite    []byte          // records that wait for those writes to end; see queueBehindSlowWrite
+	diskBusySince  consensus.Time  // when the disk began or last finished one of those writes; only with heartbeatsWait
 }
 
 // The roles, as positions in Protocol.Roles.
@@ -273,6 +274,7 @@ func (r *Raft) Clone() consensus.Engine {
 	c.lease.Lease = r.lease.Clone()
 	c.pendingReads = slices.Clone(r.pendingReads)
 	c.unsyncedWrites = slices.Clone(r.unsyncedWrites)
+	c.queuedWrite = slices.Clip(r.queuedWrite)
 	return &c
 }
 
