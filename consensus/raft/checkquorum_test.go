@@ -33,3 +33,15 @@ func TestANewVoterHasAWholePeriodToAnswer(t *testing.T) {
 	c.expire(1, QuorumTimer)
 	c.wantRole(1, Follower, 1)
 }
+
+func TestTheLeaderLeaseFollowsTheTimeouts(t *testing.T) {
+	for _, test := range []struct{ election, heartbeat, want int64 }{
+		{1000, 100, 500}, {5000, 100, 2500}, {250, 25, 125}, {300, 100, 200}, {150, 100, 150},
+	} {
+		c := led(t, 3, nil)
+		c.change(values{optCheckQuorum: 1, optLeaderLease: 1, optElectionMin: test.election * ms, optHeartbeat: test.heartbeat * ms})
+		if got := c.node(1).timers[QuorumTimer]; int64(got) != test.want*ms {
+			t.Errorf("%+v: the lease lasts %d ns", test, got)
+		}
+	}
+}

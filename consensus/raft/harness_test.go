@@ -468,7 +468,7 @@ func (c *cluster) check(n *node) {
 	if c.settings.Off == 0 && s.Applied > s.Commit || int(s.Commit) > len(f.log) {
 		c.t.Fatalf("%v: applied %d, commit %d, last %d", n.id, s.Applied, s.Commit, len(s.Entries))
 	}
-	d, _, err := readDisk(n.written())
+	d, _, err := readDisk(slices.Concat(n.written(), c.raft(n.id).queuedWrite))
 	s.Entries = s.Entries[d.baseIndex()-f.base:] // some of those in the snapshot stay in memory
 	if err != nil {
 		c.t.Fatalf("%v's disk: %v", n.id, err)

@@ -51,7 +51,7 @@ func busyRun(seed uint64) string {
 		script += "option pre-vote 1\n"
 		operations = append(operations, "remove", "add-voter", "add-learner")
 	}
-	for _, option := range strings.Fields("leader-stickiness check-quorum joint-consensus parallel-write lease-reads heartbeats-wait heartbeat-thread") {
+	for _, option := range strings.Fields("leader-stickiness check-quorum joint-consensus parallel-write lease-reads heartbeats-wait heartbeat-thread leader-lease") {
 		script += fmt.Sprintf("option %s %d\n", option, r.Below(2))
 	}
 	script += "at 0s timeout n1\n"

@@ -32,6 +32,7 @@ const (
 	ruleRetain
 	ruleHeartbeatsWait
 	ruleHeartbeatThread
+	ruleLeaderLease
 	ruleEnd
 )
 
@@ -50,7 +51,7 @@ const ( // of ruleStalePreVote
 	stalePreVoteAnswered uint8 = iota
 	stalePreVoteOff
 )
-const ( // of ruleCheckQuorum
+const ( // of ruleCheckQuorum and ruleLeaderLease
 	quorumActive uint8 = iota
 	quorumLost
 )
@@ -393,5 +394,15 @@ var mechanismRules = [ruleEnd - basicRulesEnd]spec.Rule{
 			threadWrites:  "{node} writes its state up to index {a} to disk. New entries wait for that write, but heartbeats go on.",
 			threadDurable: "{node} now has its log on disk up to index {a}, and may send those entries.",
 		},
+	},
+	ruleLeaderLease - basicRulesEnd: {
+		ID: "raft.leader-lease", Title: "Step down when the leader lease expires", Source: "hashicorp/raft, raft.go", Option: "leader-lease",
+		Description: "A leader steps down half an election timeout after it last heard from a majority.",
+		Sentences: []string{
+			quorumActive: "{node} has heard from a majority and remains the leader.",
+			quorumLost:   "{node} steps down: it has not heard from a majority for {a} ms.",
+		},
+		QuietOutcomes: 1 << quorumActive,
+		Labels:        []string{quorumLost: "no majority"},
 	},
 }

@@ -92,7 +92,7 @@ func (r *Raft) trackPeers(lastIndex consensus.Index, out *consensus.Effects) {
 		}
 		if r.progress[peer].next == 0 {
 			r.progress[peer] = newProgress(lastIndex)
-			r.progress[peer].repliedSinceCheck = r.opt.checkQuorum // a new member has had no time to reply
+			r.recordContact(&r.progress[peer]) // a new member has had no time to reply
 			r.noteProgress(out, peer)
 		}
 	}

@@ -32,6 +32,7 @@ const (
 	optParallelWrite
 	optHeartbeatsWait
 	optHeartbeatThread
+	optLeaderLease
 	optCount
 )
 
@@ -207,6 +208,12 @@ var optionTable = [optCount]spec.OptionInfo{
 		Tradeoff:    "A slow write causes no election, but a leader whose disk has stalled stays the leader and commits nothing.",
 		Purpose:     spec.PurposeHeartbeatThread,
 	},
+	optLeaderLease: {
+		Name: "leader-lease", Label: "Leader lease", Unit: "on", Max: 1, Group: groupElections, Source: "hashicorp/raft, raft.go",
+		ReadsClock:  true,
+		Description: "With CheckQuorum, a leader steps down as soon as it has not heard from a majority for half the minimum election timeout. This lease serves no reads.",
+		Tradeoff:    "A leader that is cut off turns its clients away sooner, but even a brief cut causes an election.",
+	},
 }
 
 // options holds the current value of each option; see optionTable.
@@ -215,6 +222,7 @@ type options struct {
 	entriesMax, bytesMax, inflightLimit, pendingMax int
 
 	preVote, leaderStickiness, checkQuorum bool
+	leaderLease                            bool
 	alwaysJoint, autoLeave                 bool
 
 	snapshotEvery, trailingEntries, chunkSize int
@@ -241,6 +249,7 @@ func readOptions(given []int64) options {
 		preVote:           on(optPreVote),
 		leaderStickiness:  on(optStickiness) || on(optLeaseReads),
 		checkQuorum:       on(optCheckQuorum),
+		leaderLease:       on(optLeaderLease) && on(optCheckQuorum),
 		alwaysJoint:       on(optJoint),
 		autoLeave:         on(optAutoLeave),
 		snapshotEvery:     int(value(optSnapshotEvery)),

@@ -65,3 +65,27 @@ func TestANewTermIsNeverWrittenInParallel(t *testing.T) {
 	c.finishWrite(1)
 	c.wantSaid(1, "N1 commits everything up to index 1")
 }
+
+func TestQueuedRecordsReachTheDiskInOrder(t *testing.T) {
+	for name, end := range map[string]func(*cluster){
+		"the disk is idle":  func(c *cluster) { c.finishWrite(1) },
+		"a new term":        func(c *cluster) { c.elect(2) },
+		"a snapshot":        func(c *cluster) { c.operate(1, opSnapshot, 1); c.finishWrite(1) },
+		"the option is off": func(c *cluster) { c.change(values{optHeartbeatThread: 0}); c.request(1, 3, 1, "set z 1") },
+	} {
+		c := led(t, 3, nil)
+		c.change(values{optHeartbeatThread: 1})
+		c.request(1, 1, 1, "set x 1")
+		c.raft(1).unsyncedWrites[0].beganAt -= consensus.Second
+		c.request(1, 2, 1, "set y 1")
+		if len(c.node(1).out.Write) > 0 {
+			t.Errorf("%s: a write begins during a slow one", name)
+		}
+
+		end(c)
+		disk, _, err := readDisk(c.node(1).written())
+		if last := disk.baseIndex() + consensus.Index(len(disk.Log)); err != nil || last != c.raft(1).log.lastIndex() {
+			t.Errorf("%s: the disk ends at index %d, and the log at %d: %v", name, last, c.raft(1).log.lastIndex(), err)
+		}
+	}
+}

@@ -35,13 +35,14 @@ var presets = []spec.Preset{
 	},
 	{
 		Name: "hashicorp", Title: "hashicorp/raft defaults", IsReal: true,
-		Description: "The defaults of hashicorp/raft 1.7. Its leaders check their quorum twice as often, and the application chooses how to read.",
+		Description: "The defaults of hashicorp/raft 1.7. The application chooses how to read.",
 		Values: []spec.PresetValue{
 			{Option: "election-timeout-min", Value: 1000 * ms, Source: "Config.HeartbeatTimeout: 1 s", Setting: "HeartbeatTimeout ElectionTimeout"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × Config.HeartbeatTimeout"},
 			{Option: "heartbeat", Value: 100 * ms, Source: "Config.HeartbeatTimeout / 10"},
 			{Option: "pre-vote", Value: 1, Source: "Config.PreVoteDisabled: false"},
-			{Option: "check-quorum", Value: 1, Source: "Config.LeaderLeaseTimeout: 500 ms"},
+			{Option: "check-quorum", Value: 1, Source: "Raft.checkLeaderLease"},
+			{Option: "leader-lease", Value: 1, Source: "Config.LeaderLeaseTimeout: 500 ms"},
 			{Option: "leader-stickiness", Value: 1, Source: "Raft.requestVote"},
 			{Option: "max-entries", Value: 64, Source: "Config.MaxAppendEntries: 64"},
 			{Option: "inflight", Value: 2, Source: "DefaultMaxRPCsInFlight: 2"},
@@ -55,11 +56,11 @@ var presets = []spec.Preset{
 var realSystems = []spec.RealSystem{
 	{
 		Preset: "etcd", Name: "etcd", Settings: etcdFlags,
-		Fixed: []string{"check-quorum", "leader-stickiness", "parallel-write", "heartbeats-wait", "heartbeat-thread", "max-entries", "max-bytes", "inflight"},
+		Fixed: []string{"check-quorum", "leader-lease", "leader-stickiness", "parallel-write", "heartbeats-wait", "heartbeat-thread", "max-entries", "max-bytes", "inflight"},
 	},
 	{
 		Preset: "hashicorp", Name: "hashicorp/raft", Settings: hashicorpConfig,
-		Fixed: []string{"check-quorum", "leader-stickiness", "parallel-write", "heartbeats-wait", "heartbeat-thread"},
+		Fixed: []string{"check-quorum", "leader-lease", "leader-stickiness", "parallel-write", "heartbeats-wait", "heartbeat-thread"},
 	},
 }
 

@@ -34,6 +34,8 @@ type progress struct {
 
 	ackedRound        uint32 // the last round of heartbeats that the follower has answered; see read.go
 	repliedSinceCheck bool   // reset by each check of the quorum; see checkquorum.go
+
+	contactAt consensus.Time // its last reply, on the leader's clock; only with leaderLease
 }
 
 func (p *progress) stateName() string {

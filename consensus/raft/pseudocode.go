@@ -52,6 +52,7 @@ var pseudocode = []spec.CodeLine{
 	{Block: "Stable leaders", Text: "PreVote from an older term: reject with my term", Rules: []string{"raft.answer-old-pre-vote"}},
 	{Block: "Stable leaders", Text: "RequestVote while I hear from a leader: ignore", Rules: []string{"raft.leader-stickiness"}},
 	{Block: "Stable leaders", Text: "leader, no replies from a majority for an election timeout: become follower", Rules: []string{"raft.check-quorum"}},
+	{Block: "Stable leaders", Text: "with a leader lease: already after half that time", Indent: 1, Rules: []string{"raft.leader-lease"}},
 	{Block: "Stable leaders", Text: "leadership transfer: stop appending, send missing entries, then TimeoutNow", Rules: []string{"raft.transfer"}},
 
 	{Block: "Membership", Text: "use the latest configuration in my log, committed or not", Rules: []string{"raft.latest-configuration"}},

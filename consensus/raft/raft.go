@@ -251,7 +251,7 @@ func (r *Raft) configure(s *consensus.Settings, out *consensus.Effects) {
 	if r.opt.heartbeat != old.heartbeat {
 		out.SetTimer(HeartbeatTimer, r.opt.heartbeat)
 	}
-	if r.opt.checkQuorum != old.checkQuorum {
+	if r.opt.checkQuorum != old.checkQuorum || r.opt.leaderLease != old.leaderLease {
 		r.beginQuorumCheck(out)
 	}
 	if r.opt.leaseDuration() != old.leaseDuration() {

@@ -137,7 +137,7 @@ func (r *Raft) acceptReply(m *consensus.Message, round uint32, out *consensus.Ef
 // recordFollowerActive records that a follower has replied, and to which round of heartbeats.
 func (r *Raft) recordFollowerActive(peer consensus.NodeID, round uint32, out *consensus.Effects) {
 	p := &r.progress[peer]
-	p.repliedSinceCheck = r.opt.checkQuorum
+	r.recordContact(p)
 	if p.isCatchingUp {
 		p.repliedAt = r.now
 	}

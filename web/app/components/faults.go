@@ -18,7 +18,7 @@ import (
 	"parley/web/texts"
 )
 
-// nodePauseDuration is longer than the election timeouts of all presets.
+// nodePauseDuration outlasts the election timeouts of Raft's presets. Some other systems' real timeouts are longer.
 const nodePauseDuration = 3 * consensus.Second
 
 // fillNode offers the faults and the settings of the selected node.

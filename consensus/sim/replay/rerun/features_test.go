@@ -46,6 +46,7 @@ var optionRuns = map[string]map[string]string{
 		"local-reads":      "local-reads on",
 		"parallel-write":   "parallel-write on",
 		"heartbeat-thread": "heartbeat-thread on",
+		"leader-lease":     "check-quorum on, leader-lease on",
 	},
 	"multipaxos": {
 		"timeouts":     "election-timeout-min 80ms, election-timeout-max 120ms, heartbeat 30ms",
