@@ -35,7 +35,7 @@ var reportedOutages = map[string]struct {
 		[]string{"No service for 12 s, from 2.0 s to the end", "option heartbeat 200 | Prevents it | Wait before each election: 600ms", "PreVote: on | Helps here, but one crash then stops all writes"},
 		"A write waits",
 	},
-	"dead-servers-stay-members":       {[]string{"No service for 8 s, from 6.0 s", "only 2 of 4 voters running (N1, N4, but not N2, N3)"}, "Prevents it"},
+	"dead-servers-stay-members":       {[]string{"No service for 8.1 s, from 6.0 s", "only 2 of 4 voters running (N1, N4, but not N2, N3)"}, "Prevents it"},
 	"proposers-contend":               {[]string{"No service for 8 s, from 2.0 s to the end", "option back-off-min 1s | Prevents it"}, "Nothing in this run"},
 	"a-rolling-restart-does-not-wait": {[]string{"No service for 3.4 s in all: 1.8 s from 6.1 s, then 1.5 s from 10.2 s"}, "Nothing goes wrong"},
 	"the-last-in-sync-broker-dies": {
