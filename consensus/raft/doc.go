@@ -1,7 +1,7 @@
 // Package raft is the Raft consensus algorithm, as described in Diego Ongaro and John
 // Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", 2014.
 // Comments name the sections of that paper. "Thesis" is Ongaro's "Consensus: Bridging
-// Theory and Practice", 2014. The tests in realsystems/etcd compare it with etcd 3.6.17.
+// Theory and Practice", 2014. The tests in realsystems/etcd compare it with etcd 3.7.5.
 //
 // A [Raft] is one server, with the state of the paper's Figure 2. Each rule is one small function and one row in the
 // table of rules. The comment of the function states the rule after a colon. The row says what the rule demands, which

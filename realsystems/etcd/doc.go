@@ -1,4 +1,4 @@
-// Package etcd compares Parley's Raft, under "preset etcd", with etcd 3.6.17 and its default settings. It consists of tests.
+// Package etcd compares Parley's Raft, under "preset etcd", with etcd 3.7.5 and its default settings. It consists of tests.
 //
 // Both run the same sequences of faults, requests and membership changes on three members. After each step, they must
 // agree on the replies, on who leads, and on each member's term and keys. Thirteen sequences agree. Seven more show what

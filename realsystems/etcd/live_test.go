@@ -27,7 +27,7 @@ var program = os.Getenv("PARLEY_ETCD")
 func TestLive(t *testing.T) {
 	tier.Real.Require(t) // waits minutes for real timeouts
 	if program == "" {
-		t.Fatal("PARLEY_ETCD must be the path of an etcd 3.6 server; make need-etcd builds one")
+		t.Fatal("PARLEY_ETCD must be the path of an etcd 3.7 server; make need-etcd builds one")
 	}
 	if !harness.InNamespace(t, "-test.parallel=8") { // the clusters mostly wait
 		return
