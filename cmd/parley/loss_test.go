@@ -20,16 +20,16 @@ func TestTheStoryAndThePictureBeginWithTheLoss(t *testing.T) {
 		status       int
 	}{
 		"an isolated primary": {isolated,
-			"394 confirmed writes are lost. They were confirmed between 17:20:30 and 17:22:31, and the first was undone at 17:22:32.", 3},
+			"431 confirmed writes are lost. They were confirmed between 17:20:30 and 17:22:41, and the first was undone at 17:22:46.", 3},
 		"only replaced writes": {strings.Replace(isolated, "nodes 6", "option min-replicas-to-write 1\nnodes 6", 1),
-			"33 confirmed writes are lost. They were confirmed between 17:20:30 and 17:20:39, and the first was undone at 17:22:32. " +
+			"33 confirmed writes are lost. They were confirmed between 17:20:30 and 17:20:39, and the first was undone at 17:22:46. " +
 				"Later writes have replaced them all.", 3},
 		"a split brain that lasts": {strings.Replace(isolated, "at 17:22:30 heal all", "", 1),
 			"696 confirmed writes are missing. They were confirmed between 17:20:30 and 17:24:00, and the first was undone at 17:20:35.", 0},
 		"a primary that returns empty": {findingsScript(t, "a-primary-returns-empty"),
-			"194 confirmed writes are lost. They were confirmed between 11:00:00 and 11:01:00, and the first was undone at 11:01:15.", 3},
+			"194 confirmed writes are lost. They were confirmed between 11:00:00 and 11:01:00, and the first was undone at 11:01:20.", 3},
 		"several failovers": {findingsScript(t, "slow-commands-cause-failovers"),
-			"13 confirmed writes are lost. They were confirmed between 09:07:05 and 09:13:06, and the first was undone at 09:07:06.", 3},
+			"99 confirmed writes are lost. They were confirmed between 09:07:05 and 09:13:15, and the first was undone at 09:07:20.", 3},
 		"registers": {"title Registers\nengine quorum\nnodes 3\npace 20/s\nfor 3s\nat 2s pace 0/s\nat 2.5s wipe n1 n2 n3\n",
 			"4 confirmed values are lost.", 3},
 	} {
@@ -38,6 +38,12 @@ func TestTheStoryAndThePictureBeginWithTheLoss(t *testing.T) {
 			r := parley(c.script, "run", "-format", "story", "-")
 			if first := strings.Split(r.stdout, "\n\n")[1]; !strings.HasPrefix(first, c.want) || r.status != c.status {
 				t.Errorf("the status is %d, and the story begins with %q, want %d and %q", r.status, first, c.status, c.want)
+			}
+
+			if want := countInStory(c.want, "lost"); want > 0 {
+				if lost, _, _ := replayLogs(t, parley(c.script, "run", "-format", "json", "-").stdout); lost != want {
+					t.Errorf("the logs have %d lost writes, want %d", lost, want)
+				}
 			}
 
 			title, _, _ := strings.Cut(r.stdout, "\n")
@@ -53,7 +59,7 @@ func TestThePictureGivesTheFirstAndTheLastOfARepeatedViolation(t *testing.T) {
 	t.Parallel()
 	texts := pictureTexts(t, findingsScript(t, "slow-commands-cause-failovers"))
 	for _, want := range []string{
-		"“Durability” violated at 09:07:06, and for the last time at 09:13:06.",
+		"“Durability” violated at 09:07:20, and for the last time at 09:13:20.",
 		"Wrong response at 09:07:06, and for the last time at 09:13:06.",
 	} {
 		if !slices.Contains(texts, want) {

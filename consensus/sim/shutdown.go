@@ -34,7 +34,8 @@ func (w *World) prepareSignal(n *node, kind scenario.ActionKind) (performer, err
 	}
 	return func(cause uint32) {
 		w.signal(n, trace.ExitStopped, cause)
-		w.setStopLimit(n, w.now+w.protocol.StopLimit)
+		limit := w.protocol.StopLimitWith(func(i int) int64 { return w.settings.Options[i] })
+		w.setStopLimit(n, w.now+limit)
 		n.inbox = append(n.inbox, inboxItem{itemStop, cause})
 		w.makeReady(n)
 	}, nil

@@ -149,7 +149,7 @@ func (m *Monitor) disturb(e *trace.Event) {
 	}
 	m.CalmAt, m.roundTrip = max(e.T, m.busyUntil), 0
 	if m.state.NodesWhere((*trace.Node).IsShuttingDown).Len() > 0 { // The halt is still to come.
-		m.CalmAt += m.cluster.Protocol.StopLimit
+		m.CalmAt += m.cluster.Protocol.StopLimitWith(func(i int) int64 { return m.cluster.Option(m.state, i) })
 	}
 }
 

@@ -29,7 +29,7 @@ var incidents = map[string]struct {
 	}, "| Stale"},
 	"slow-commands-cause-failovers": {[]string{"down-after-milliseconds 1500", "Helped in this run"}, "Prevents it"},
 	"an-isolated-primary-confirms-writes": {[]string{
-		"lost: 394 of", "min-replicas-to-write: 1 | Helps here, but it only narrows the window Confirmed writes lost: 33 of", "these replays only",
+		"lost: 431 of", "min-replicas-to-write: 1 | Helps here, but it only narrows the window", "Confirmed writes lost: 33 of", "these replays only",
 	}, "No setting"},
 	"a-replica-has-missed-a-write": {[]string{
 		"| .\nWrite level (W): QUORUM, Read level (R): QUORUM | Prevents it",

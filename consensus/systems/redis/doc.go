@@ -1,8 +1,8 @@
 // Package redis implements Redis replication with Sentinel, after replication.c and sentinel.c of Redis 7.0.15. The
 // Sentinels vote on who leads, but nobody votes on the data, so no setting rules out the loss of an acknowledged write.
 //
-// N1 to N3 are Sentinels. The other nodes are servers, and N4 is their first primary. Time runs ten times as fast as in
-// Redis. Package parley/realsystems/redis compares the engine with real servers.
+// N1 to N3 are Sentinels. The other nodes are servers, and N4 is their first primary. Without real-periods, time runs ten
+// times as fast as in Redis. Package parley/realsystems/redis compares the engine with real servers.
 //
 //	node.go         what both kinds of nodes share
 //	server.go       a server's data, and REPLICAOF

@@ -28,7 +28,7 @@ func (s *sentinel) advanceFailover(out *consensus.Effects) {
 		s.fire(out, ruleMajority, majorityWins, consensus.None, uint32(s.votes.Len()))
 
 		// Until this deadline, selectReplica waits for replicas that have sent no INFO since the primary went down.
-		s.deadline = s.now + second
+		s.deadline = s.now + s.period(second)
 	case s.role == Candidate && (s.now >= s.deadline || s.epoch > s.failoverEpoch):
 		out.Fire(ruleMajority, majorityFails, consensus.None, s.failoverEpoch, uint32(s.votes.Len()), uint32(needed))
 		s.abortFailover(out)
@@ -48,7 +48,7 @@ func (s *sentinel) advanceFailover(out *consensus.Effects) {
 		s.raiseEpoch(s.epoch+1, out)
 		s.castVote(s.id, out)
 		s.failoverEpoch = s.epoch
-		s.deadline = s.now + min(electionTimeout, s.duration(optFailoverTimeout))
+		s.deadline = s.now + min(s.period(electionTimeout), s.duration(optFailoverTimeout))
 		out.SetRole(&s.role, Candidate)
 		out.SetTally(&s.votes, consensus.SetOf(s.id))
 		s.fire(out, ruleMajority, majorityAsks, s.primary, uint32(needed))
@@ -122,7 +122,7 @@ func (s *sentinel) handleIsDown(m *message, out *consensus.Effects) {
 func (s *sentinel) handleOpinion(m *message, out *consensus.Effects) {
 	if m.primary == s.primary && !s.isOvertaken(m) {
 		if s.agreesUntil[m.from] = 0; m.isDown {
-			s.agreesUntil[m.from] = s.now + replyValidity
+			s.agreesUntil[m.from] = s.now + s.period(replyValidity)
 		}
 	}
 	if s.role == Candidate && m.vote == s.id && m.epoch == s.failoverEpoch {
@@ -158,7 +158,7 @@ func (s *sentinel) selectReplica(out *consensus.Effects) {
 		switch r := s.instance(id); {
 		case r.lastInfo < s.instance(s.primary).downSince && s.now < s.deadline:
 			return // Its INFO is probably on the way.
-		case s.now-r.lastPong > replyValidity || s.now-r.lastInfo > infoValidity:
+		case s.now-r.lastPong > s.period(replyValidity) || s.now-r.lastInfo > s.period(infoValidity):
 		case best == nil || r.outranks(best):
 			best = r
 		}

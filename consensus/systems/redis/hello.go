@@ -18,7 +18,7 @@ type hello struct {
 func (s *server) publish(h hello) {
 	held := s.published()
 	if h != (hello{}) && cmp.Or(cmp.Compare(h.configEpoch, held.configEpoch), cmp.Compare(h.epoch, held.epoch)) >= 0 {
-		s.hello, s.helloUntil = h, s.now+helloPeriod
+		s.hello, s.helloUntil = h, s.now+s.period(helloPeriod)
 	}
 }
 

@@ -33,9 +33,11 @@ const (
 	deadlineTimer
 )
 
-// The periods that are constants in Redis, or settings that this engine does not offer.
+// The periods that are constants in Redis, or settings that this engine does not offer. They are a tenth of the real
+// ones, so a node reads them through [node.period].
 const (
-	second = consensus.Second / 10 // one second of a real Redis, and the period of cronTimer
+	speedup = 10
+	second  = consensus.Second / speedup // one second of a real Redis, and the period of cronTimer
 
 	helloPeriod     = 2 * second
 	infoPeriod      = 10 * second
@@ -104,6 +106,14 @@ func (n *node) configure(s consensus.Settings) {
 
 func (n *node) duration(option int) consensus.Duration { return consensus.Duration(n.options[option]) }
 
+// period returns how long one of the fixed periods lasts with the node's options.
+func (n *node) period(shortened consensus.Duration) consensus.Duration {
+	if n.isOn(optRealPeriods) {
+		return shortened * speedup
+	}
+	return shortened
+}
+
 func (n *node) isOn(option int) bool { return n.options[option] != 0 }
 
 // randomID returns a run ID or a replication ID, which is never 0.
@@ -132,7 +142,7 @@ func (n *node) schedule(timer consensus.TimerID, at consensus.Time, out *consens
 
 // jitter returns a delay of up to a second, which keeps the nodes from acting in unison.
 func (n *node) jitter() consensus.Duration {
-	return 1 + consensus.Duration(n.rand.Below(int64(second)))
+	return 1 + consensus.Duration(n.rand.Below(int64(n.period(second))))
 }
 
 func (n *node) fire(out *consensus.Effects, r consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {

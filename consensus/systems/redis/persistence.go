@@ -44,7 +44,7 @@ func (s *server) loadData(disk []byte, out *consensus.Effects) {
 func (s *server) persistenceCron(out *consensus.Effects) {
 	s.fsync(out)
 	for _, p := range savePoints {
-		if s.now-s.lastSave >= p.age && s.offset()-s.snapshotEnd >= p.changes {
+		if s.now-s.lastSave >= s.period(p.age) && s.offset()-s.snapshotEnd >= p.changes {
 			s.save(out)
 		}
 	}

@@ -28,7 +28,7 @@ func (l link) isWaiting() bool { return l.resyncAt != 0 }
 
 // replicationCron keeps the links alive, and closes those that have been silent for repl-timeout.
 func (s *server) replicationCron(out *consensus.Effects) {
-	s.schedule(cronTimer, s.now+second, out)
+	s.schedule(cronTimer, s.now+s.period(second), out)
 	s.links = slices.DeleteFunc(s.links, func(l link) bool {
 		unacked, _ := l.Buffered()
 		isDead := s.now-l.lastHeard > s.duration(optReplTimeout) || unacked > stream.WindowMax
@@ -41,7 +41,7 @@ func (s *server) replicationCron(out *consensus.Effects) {
 	if s.published() != (hello{}) {
 		period = helloPeriod
 	}
-	if s.role == Primary && s.now-s.lastBeat >= period {
+	if s.role == Primary && s.now-s.lastBeat >= s.period(period) {
 		s.beats, s.lastBeat = s.beats+1, s.now
 		s.feedAll(s.offset(), out)
 	}
@@ -130,7 +130,7 @@ func (s *server) delayFullResync(l *link, out *consensus.Effects) {
 		s.fire(out, ruleSyncDelay, delayBegins, l.replica)
 	}
 	// Only the cron starts a resync. Redis compares whole seconds there, so on average the nearest tick does.
-	l.resyncAt = s.now + syncDelay - second/2
+	l.resyncAt = s.now + s.period(syncDelay-second/2)
 	s.keepWaiting(l, out)
 	s.noteProgress(l, out)
 }
@@ -232,7 +232,7 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 			return
 		}
 		if p.kind == kindStream && !l.isOnline { // See keepWaiting. The next packet is due in a second.
-			l.quietUntil = s.now + 2*second
+			l.quietUntil = s.now + s.period(2*second)
 			continue
 		}
 

@@ -233,7 +233,7 @@ var ruleTable = [...]spec.Rule{
 	},
 	ruleSyncDelay: {
 		ID: "redis.sync-delay", Title: "Wait before a full resync", Source: replicationCode, Operation: "restart",
-		Description: "A primary waits for repl-diskless-sync-delay, so that one snapshot can serve several replicas. Meanwhile they keep their old data, and get no writes. Redis's default of 5 seconds is 500 ms here.",
+		Description: "A primary waits for repl-diskless-sync-delay, so that one snapshot can serve several replicas. Meanwhile they keep their old data, and get no writes. Redis's default of 5 seconds is 500 ms without real-periods.",
 		Sentences: []string{
 			delayBegins: "{node} delays {peer}'s full resync by about 500 ms, in case other replicas need one too. Until then, {peer}'s data stays as it is.",
 			delayShared: "{node} makes {peer} wait for the same full resync as {a:node}.",

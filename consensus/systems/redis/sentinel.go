@@ -101,7 +101,7 @@ func (s *sentinel) checkTilt(hasJumped bool, out *consensus.Effects) {
 		if !s.isTilted() {
 			s.fire(out, ruleTilt, tiltEnters, consensus.None)
 		}
-		s.tiltUntil = s.now + tiltPeriod
+		s.tiltUntil = s.now + s.period(tiltPeriod)
 		s.schedule(downTimer, 0, out)
 		s.schedule(failoverTimer, 0, out)
 	case s.isTilted() && s.now >= s.tiltUntil:
@@ -113,7 +113,7 @@ func (s *sentinel) checkTilt(hasJumped bool, out *consensus.Effects) {
 // isCronLate reports whether the Sentinel has been held up for about tiltTrigger. On average, the timer is half a period
 // away when a pause begins.
 func (s *sentinel) isCronLate(now consensus.Time) bool {
-	return now-s.due[cronTimer] > tiltTrigger-second/2
+	return now-s.due[cronTimer] > s.period(tiltTrigger-second/2)
 }
 
 func (s *sentinel) isTilted() bool { return s.tiltUntil != 0 }
@@ -129,7 +129,7 @@ func (s *sentinel) start(disk []byte, out *consensus.Effects) {
 
 	s.lastHello = longAgo
 	// Messages take far longer here than in Redis, relative to the periods. With random phases, votes would often split.
-	s.schedule(cronTimer, s.now+(consensus.Duration(s.id-1)*second+s.jitter()/4)/sentinelCount+1, out)
+	s.schedule(cronTimer, s.now+(consensus.Duration(s.id-1)*s.period(second)+s.jitter()/4)/sentinelCount+1, out)
 	s.monitor(out)
 
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: s.epoch})
@@ -160,7 +160,7 @@ func (s *sentinel) store(out *consensus.Effects) {
 
 // cron sends the periodic commands, and repeats those of a failover.
 func (s *sentinel) cron(out *consensus.Effects) {
-	s.schedule(cronTimer, s.now+second, out)
+	s.schedule(cronTimer, s.now+s.period(second), out)
 	for i := range s.instances {
 		r := &s.instances[i]
 		r.owesPong = true
@@ -170,11 +170,11 @@ func (s *sentinel) cron(out *consensus.Effects) {
 			s.send(r.id, message{kind: kindPromote, primary: r.id}, out)
 		case s.now < r.repointUntil && !s.suspected.Has(r.id) && s.role == Sentinel && !s.isTilted():
 			s.send(r.id, message{kind: kindReplicaOf}, out)
-		case s.now-r.lastInfo >= infoPeriod || r.id != s.primary && (s.role != Sentinel || r.linkDowntime > 0):
+		case s.now-r.lastInfo >= s.period(infoPeriod) || r.id != s.primary && (s.role != Sentinel || r.linkDowntime > 0):
 			s.send(r.id, message{kind: kindInfo}, out)
 		}
 	}
-	if s.now-s.lastHello >= helloPeriod {
+	if s.now-s.lastHello >= s.period(helloPeriod) {
 		s.lastHello = s.now
 		s.broadcast(kindHello, out)
 	}
@@ -235,14 +235,14 @@ func (s *sentinel) handleInfo(m *message, out *consensus.Effects) {
 	}
 	r.lastInfo, r.runID, r.linkDowntime = s.now, m.runID, m.linkDowntime
 
-	outcome, delay := reconfigureDemotes, demotionDelay
+	outcome, delay := reconfigureDemotes, s.period(demotionDelay)
 	if r.primary != r.id { // Only a replica reports its priority and offset.
 		r.priority, r.offset, r.beats = m.priority, m.offset, m.beats
 		outcome = reconfigureRepoints
 		delay = s.duration(optFailoverTimeout)
 	}
 
-	looksHealthy := s.role == Sentinel && primary.primary == primary.id && s.now-primary.lastInfo < 2*infoPeriod
+	looksHealthy := s.role == Sentinel && primary.primary == primary.id && s.now-primary.lastInfo < 2*s.period(infoPeriod)
 	switch {
 	case s.isTilted():
 	case r.id == s.chosen && r.primary == r.id:
@@ -263,7 +263,7 @@ func (s *sentinel) checkSubjectivelyDown(out *consensus.Effects) {
 		r, outcome := &s.instances[i], downCleared
 		if s.now-r.silentSince >= downAfter {
 			outcome = downSilent
-		} else if r.id == s.primary && r.primary != r.id && s.now-r.primarySince > downAfter+2*infoPeriod {
+		} else if r.id == s.primary && r.primary != r.id && s.now-r.primarySince > downAfter+2*s.period(infoPeriod) {
 			outcome = downWrongRole
 		}
 		if outcome != downCleared {

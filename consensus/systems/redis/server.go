@@ -92,7 +92,7 @@ func (s *server) start(disk []byte, out *consensus.Effects) {
 	s.loadData(disk, out)
 	s.assumeRole(out)
 	s.fire(out, ruleRestart, s.role, s.primary, s.offset())
-	s.schedule(cronTimer, s.now+second/2+s.jitter()/2, out)
+	s.schedule(cronTimer, s.now+s.period(second)/2+s.jitter()/2, out)
 }
 
 func (s *server) receive(m *message, out *consensus.Effects) {

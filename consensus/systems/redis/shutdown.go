@@ -12,7 +12,7 @@ func (s *server) beginShutdown(out *consensus.Effects) {
 	if s.isStopping() {
 		return
 	}
-	s.stopBy = s.now + shutdownTimeout
+	s.stopBy = s.now + s.period(shutdownTimeout)
 	if s.hasLaggingReplica() {
 		s.fire(out, ruleShutdown, shutdownWaits, consensus.None)
 		s.feedAll(s.offset(), out)
