@@ -29,7 +29,8 @@ var incidents = map[string]struct {
 	}, "| Stale"},
 	"slow-commands-cause-failovers": {[]string{"down-after-milliseconds 1500", "Helped in this run"}, "Prevents it"},
 	"an-isolated-primary-confirms-writes": {[]string{
-		"lost: 431 of", "min-replicas-to-write: 1 | Helps here, but it only narrows the window", "Confirmed writes lost: 33 of", "these replays only",
+		"lost: 431 of", "min-replicas-to-write: 1 | Helps here, but it only narrows the window",
+		"Can still happen: Stale responses: 2 Confirmed writes lost: 33 of", "these replays only",
 	}, "No setting"},
 	"a-replica-has-missed-a-write": {[]string{
 		"| .\nWrite level (W): QUORUM, Read level (R): QUORUM | Prevents it",
@@ -59,7 +60,8 @@ func TestExtendedIncidents(t *testing.T) {
 			}
 			checkTexts(t, phrase.English(text+result.Conclusion(rows)), c.want, c.absent)
 
-			if slices.ContainsFunc(shown[1:], func(r result.Row) bool { return strings.Contains(cells(r), "Stale") }) {
+			wantsStale := strings.Contains(strings.Join(c.want, "\n"), "Stale")
+			if !wantsStale && slices.ContainsFunc(shown[1:], func(r result.Row) bool { return strings.Contains(cells(r), "Stale") }) {
 				t.Errorf("a row repeats the stale responses:\n%s", text)
 			}
 		})

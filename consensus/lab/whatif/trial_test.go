@@ -22,7 +22,7 @@ const (
 	levelsAtAll = "engine quorum\npreset cassandra\nnodes 3\nclients 3\noption read-level ALL\noption write-level ALL\n" +
 		"option request-timeout 5000ms\noption gossip-interval 1s\npatience 12s\npace 5/s\nfor 60s\nat 5s crash n3\nat 50s restart n3\n"
 	noReplica = "engine redis\npreset redis\nnodes 5\nclients 3\noption down-after-milliseconds 10000\noption min-replicas-to-write 1\n" +
-		"option min-replicas-max-lag 5\nlatency 1ms jitter 1ms\npace 5/s\nfor 110s\nat 30s kill n4\nat 90s restart n4\n"
+		"option min-replicas-max-lag 5\noption appendonly yes\nlatency 1ms jitter 1ms\npace 5/s\nfor 110s\nat 30s kill n4\nat 90s restart n4\n"
 	twoBrokersDown = "engine kafka\npreset kafka\noption min.insync.replicas 2\nclients 3\npace 5/s\nfor 90s\n" +
 		"at 15s crash n3\nat 15s crash n4\nat 80s restart n3\nat 80s restart n4\n"
 )
@@ -73,7 +73,7 @@ func TestExtendedRemediesAtRealScale(t *testing.T) {
 		"slow Sentinels":   {slowSentinels, []string{"failover-timeout 90000 | Shortens it from 30.3 s to 15.4 s", "after 15s instead of 30s"}},
 		"a dead proposer":  {deadProposer, []string{"round-delta 250ms | Shortens the longest outage from 5.3 s to 3."}},
 		"levels at ALL":    {levelsAtAll, []string{"(R): QUORUM, ", "(W): QUORUM | Helps", "asks fewer replicas", "on fewer replicas"}},
-		"no replica":       {noReplica, []string{"min-replicas-to-write: 0 | Shortens it from 1 min 2 s to 10.2 s, but writes are less safe", "which are then lost"}},
+		"no replica":       {noReplica, []string{"min-replicas-to-write: 0 | Shortens it from 1 min 16 s to 10.4 s, but writes are less safe", "which are then lost"}},
 		"two brokers down": {twoBrokersDown, []string{"min.insync.replicas: 1 | Shortens it from 1 min 5 s to 7.6 s, but writes are less safe", "is lost with them"}},
 		"patient clients":  {patientClients, []string{"PreVote: on, CheckQuorum: on | Shortens it from 17"}},
 		"once long":        {onceLong, []string{"PreVote: on, CheckQuorum: on | Shortens it from 12"}},
