@@ -57,9 +57,10 @@ func TestTheStoryAndThePictureBeginWithTheLoss(t *testing.T) {
 
 func TestThePictureGivesTheFirstAndTheLastOfARepeatedViolation(t *testing.T) {
 	t.Parallel()
-	texts := pictureTexts(t, findingsScript(t, "slow-commands-cause-failovers"))
+	script := strings.Replace(findingsScript(t, "slow-commands-cause-failovers"), "clients", "option real-periods off\nclients", 1)
+	texts := pictureTexts(t, script)
 	for _, want := range []string{
-		"“Durability” violated at 09:07:20, and for the last time at 09:13:20.",
+		"“Durability” violated at 09:07:06, and for the last time at 09:13:06.",
 		"Wrong response at 09:07:06, and for the last time at 09:13:06.",
 	} {
 		if !slices.Contains(texts, want) {
