@@ -52,8 +52,9 @@ func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 		return nil, removedError(n.id)
 	}
 	return func(cause uint32) {
-		wasUp := n.up
-		if wasUp {
+		// A killed process is up until the operating system has its last write, and nobody expects it back.
+		restarts := n.up && (n.shutdown.requested != trace.ExitKilled || n.shutdown.restartCause != noAction)
+		if n.up {
 			if watcher, ok := w.watcher.(diskWatcher); ok {
 				watcher.ObserveDiskLoss(n.id)
 			}
@@ -67,7 +68,7 @@ func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 		w.heldBytes -= diskFactor * n.disk.size
 		n.disk, n.wiped = storage{}, true
 		w.emit(trace.Event{Kind: trace.Wipe, Node: n.id, ID: cause})
-		if wasUp {
+		if restarts {
 			w.startNode(n, cause)
 		}
 	}, nil
