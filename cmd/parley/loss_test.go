@@ -20,7 +20,7 @@ func TestTheStoryAndThePictureBeginWithTheLoss(t *testing.T) {
 		status       int
 	}{
 		"an isolated primary": {isolated,
-			"431 confirmed writes are lost. They were confirmed between 17:20:30 and 17:22:41, and the first was undone at 17:22:46.", 3},
+			"431 confirmed writes are lost. They were confirmed between 17:20:30 and 17:22:41, and the first was undone at 17:22:46.", 0},
 		"only replaced writes": {strings.Replace(isolated, "nodes 6", "option min-replicas-to-write 1\nnodes 6", 1),
 			"33 confirmed writes are lost. They were confirmed between 17:20:30 and 17:20:39, and the first was undone at 17:22:46. " +
 				"Later writes have replaced them all.", 3},

@@ -126,7 +126,7 @@ func TestTheStoryStatesOutages(t *testing.T) {
 	story := func(name string) result {
 		return parley("", "run", "-format", "story", "../../consensus/lab/whatif/testdata/"+name+".txt")
 	}
-	story("dead-servers-stay-members").mustMatch(t, statusOK, `\nNo service for 8 s, from 6\.0 s\.\n.+\nNo quorum from 6\.0 s: only 2 of 4 voters`)
+	story("dead-servers-stay-members").mustMatch(t, statusOK, `\nNo service for 8\.1 s, from 6\.0 s\.\n.+\nNo quorum from 6\.0 s: only 2 of 4 voters`)
 	parley("nodes 3\npace 10/s\nfor 5s\nat 1s crash n1\nat 1s crash n2\n", "run", "-format", "story", "-").
 		mustMatch(t, statusOK, `\nNo service for .+\n2 of 3 nodes are down.+\n\n`)
 	story("the-leader-crashes").mustMatch(t, statusOK, `3\.000 s  N1 crashes`, `\nNo service for 0\.6 s, from 3\.0 s\.\n\n`)

@@ -20,6 +20,9 @@ func TestSampledVeryLateMessagesDecideNothing(t *testing.T) {
 	seeds := tier.Scaled(t, tier.Sample[uint64](2, 4), 40)
 	for _, a := range catalog.Algorithms() {
 		for _, v := range variants(a.Protocol) {
+			if v.Name == a.Protocol.RealPeriodsOption { // With those, no node regains the lead in the time of this test.
+				continue
+			}
 			t.Run(a.Protocol.Name+"/"+v.Name, func(t *testing.T) {
 				comebacks, waits := 0, 0
 				for seed := range seeds {

@@ -14,7 +14,7 @@ const ms = int64(consensus.Millisecond)
 var presets = []spec.Preset{
 	{Name: "paper", Title: "Paper", Description: "Raft as described in the paper, with election timeouts of 150 to 300 ms."},
 	{
-		Name: "etcd", Title: "etcd defaults", IsReal: true, Description: "The defaults of etcd 3.6, capped at Parley's limits.",
+		Name: "etcd", Title: "etcd defaults", IsReal: true, Description: "The defaults of etcd 3.7, capped at Parley's limits.",
 		Values: []spec.PresetValue{
 			{Option: "election-timeout-min", Value: 1000 * ms, Source: "--election-timeout=1000", Setting: "election-timeout"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × --election-timeout"},

@@ -224,7 +224,7 @@ var ruleTable = [...]spec.Rule{
 	},
 	ruleTilt: {
 		ID: "redis.tilt", Title: "Distrust the clock after a pause", Source: sentinelCode,
-		Description: "After a pause or a clock jump of 2 seconds, a Sentinel only watches and votes for 30 seconds. Here, those are 200 ms and 3 seconds.",
+		Description: "After a pause or a clock jump of 2 seconds, a Sentinel only watches and votes for 30 seconds. Without real-periods, those are 200 ms and 3 seconds.",
 		Sentences: []string{
 			tiltEnters: "{node} notices a jump in time, and enters TILT mode.",
 			tiltLeaves: "{node} leaves TILT mode.",
@@ -235,7 +235,7 @@ var ruleTable = [...]spec.Rule{
 		ID: "redis.sync-delay", Title: "Wait before a full resync", Source: replicationCode, Operation: "restart",
 		Description: "A primary waits for repl-diskless-sync-delay, so that one snapshot can serve several replicas. Meanwhile they keep their old data, and get no writes. Redis's default of 5 seconds is 500 ms without real-periods.",
 		Sentences: []string{
-			delayBegins: "{node} delays {peer}'s full resync by about 500 ms, in case other replicas need one too. Until then, {peer}'s data stays as it is.",
+			delayBegins: "{node} delays {peer}'s full resync, in case other replicas need one too. Until then, {peer}'s data stays as it is.",
 			delayShared: "{node} makes {peer} wait for the same full resync as {a:node}.",
 		},
 		Labels: []string{delayBegins: "delays {peer}'s resync", delayShared: "{peer} waits too"},
