@@ -107,3 +107,28 @@ func TestCheckWarnsOfASnippetThatIsTooLow(t *testing.T) {
 		})
 	}
 }
+
+func TestCheckFollowsLinksToExportedFigures(t *testing.T) {
+	needSite(t)
+	dir := t.TempDir()
+	parley("", "export", "-format", "html", "-dir", filepath.Join(dir, "figures"), "raft-minority").mustMatch(t, statusOK, "parley-play")
+
+	for address, problem := range map[string]string{
+		"figures/raft-minority.html?t=m2":  "",
+		"elsewhere/gone.html":              "",
+		"figures/raft-minority.html?t=m99": "m99",
+		"figures/gone.html":                "read the figure",
+	} {
+		for name, text := range map[string]string{
+			"link.html": `<a href="` + address + `">A moment</a>`, "link.md": "[A moment](" + address + ")", "frame.html": `<iframe src="` + address + `"></iframe>`,
+		} {
+			if name == "frame.html" && strings.HasPrefix(address, "elsewhere") {
+				continue // An iframe needs its page, wherever that is.
+			}
+			writeFiles(t, dir, map[string]string{name: text})
+			if r := parley("", "check", filepath.Join(dir, name)); (r.status == statusOK) != (problem == "") || !strings.Contains(r.stdout+r.stderr, problem) {
+				t.Errorf("%s: got status %d and %s%s", text, r.status, r.stdout, r.stderr)
+			}
+		}
+	}
+}

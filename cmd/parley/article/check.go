@@ -123,6 +123,10 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 		}
 	}
 
+	for i := range p.pageLinks {
+		addDiagnostic(p.pageLinks[i].Line, c.checkFigureLink(ctx, p, &p.pageLinks[i]))
+	}
+
 	// These links are checked last, because one may come before its figure in the page.
 	for _, link := range p.Gotos {
 		addDiagnostic(link.Line, c.checkGoto(ctx, p, link, figures))

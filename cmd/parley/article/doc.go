@@ -9,6 +9,7 @@
 //	check.go       finds the mistakes of a page
 //	exported.go    reads the run and the look of an exported page
 //	figurepage.go  checks an exported page and its program
+//	figurelink.go  checks a link to such a page
 //	posters.go     finds posters that are not of their figure
 //	heights.go     finds figures that need more height than their article gives them
 //	captions.go    finds captions that readers never see
