@@ -122,10 +122,15 @@ func captionID(index int) string { return "draft-caption-" + strconv.Itoa(index)
 
 // suggestCaptions adds a caption at each notable moment of the figure that has none.
 func (d *Draft) suggestCaptions(int, string) error {
+	count := len(d.captions)
 	for _, caption := range d.notableMoments() {
 		if d.isInTimeRange(caption.At) && !d.hasCaptionAt(caption.At) {
 			d.insertCaption(caption)
 		}
+	}
+
+	if len(d.captions) == count {
+		d.problem = texts.Get("draft.suggest.none")
 	}
 	return d.validate()
 }

@@ -191,3 +191,13 @@ func TestAStillBeginsAtTheMomentOfThePage(t *testing.T) {
 		}
 	}
 }
+
+func TestGeneratingNoCaptionSaysWhy(t *testing.T) {
+	d := newDraft(t)
+	for _, isRepeated := range []bool{false, true} {
+		d.HandleCommand("suggest", "")
+		if saysWhy := strings.Contains(d.problem, "No caption was added"); saysWhy != isRepeated {
+			t.Errorf("with %d captions, the form says %q", len(d.captions), d.problem)
+		}
+	}
+}
