@@ -187,6 +187,6 @@ func (b *browser) paintScrubber() {
 	for _, side := range p.Player.Sides[1:] {
 		scrubber.OtherRuns = append(scrubber.OtherRuns, &side.Run)
 	}
-	scrubber.Markers, scrubber.End = p.Player.Markers, p.ScriptEnd()
+	scrubber.Markers, scrubber.End, scrubber.FigureEnd = p.Player.Markers, p.ScriptEnd(), p.Player.Stops.FigureEnd
 	scrubber.Paint(p.Scene(p.Player.Sides[0]))
 }

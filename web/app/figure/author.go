@@ -17,23 +17,22 @@ type authorRun struct {
 	origin *share.Origin // what it was opened from; may be nil
 	layout scene.Figure
 
-	start        *playback.NamedMoment // nil: the figure begins at playback.FigureStart
-	stop         *playback.NamedMoment // where playing stops; may be nil
-	startsPaused bool                  // the article chose the start, with a seek
+	start *playback.NamedMoment // nil: the figure begins at playback.FigureStart
+	stop  *playback.NamedMoment // where playing stops; may be nil
+	rest  *playback.NamedMoment // where it opens paused instead, because the article or a link has asked for it; may be nil
 }
 
-// newAuthorRun describes the run that is shown. articleStart is the moment that the article has asked for, or "". It takes
-// precedence over the figure's address, which takes precedence over the author's link.
+// newAuthorRun describes the run that is shown. articleStart is the moment that the article has asked for, or "".
+// The figure's address takes precedence over the author's link.
 func (f *Figure) newAuthorRun(articleStart string) *authorRun {
 	s := f.player.Sides[0]
-	start := cmp.Or(articleStart, f.Look.T)
 	a := &authorRun{
-		script:       s.Script,
-		origin:       f.ws.Share.Origin(),
-		layout:       scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.readerMayAct()),
-		start:        f.parseMoment(start),
-		stop:         f.parseMoment(f.Look.Until),
-		startsPaused: articleStart != "",
+		script: s.Script,
+		origin: f.ws.Share.Origin(),
+		layout: scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.readerMayAct()),
+		start:  f.parseMoment(f.Look.T),
+		stop:   f.parseMoment(f.Look.Until),
+		rest:   f.parseMoment(cmp.Or(articleStart, f.RestsAt)),
 	}
 	if a.origin == nil {
 		return a
@@ -41,7 +40,7 @@ func (f *Figure) newAuthorRun(articleStart string) *authorRun {
 
 	link := a.origin.LinkInfo
 	a.layout.FitLogs(&s.Run, f.player.Markers, link.End)
-	if start == "" && link.HasAt {
+	if f.Look.T == "" && link.HasAt {
 		a.start = momentAtTime(link.At)
 	}
 	switch {

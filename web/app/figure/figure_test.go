@@ -639,8 +639,8 @@ func TestAFigureIsDividedLikeItsPictures(t *testing.T) {
 
 func TestAFigureThatOpensPausedRestsUntilPlay(t *testing.T) {
 	f := &pagetest.Framed{Visitor: pagetest.NewVisitor(t, pagetest.Storage{})}
-	f.MetricOf = figure.Enter(f.Workspace, pagetest.LeaderCrash, snippet.Look{T: "m2"}, func(figure.Message) {})
-	f.MetricOf.OpensPaused = true
+	f.MetricOf = figure.Enter(f.Workspace, pagetest.LeaderCrash, snippet.Look{T: "100ms", Until: "m3"}, func(figure.Message) {})
+	f.MetricOf.RestsAt = "m2"
 	f.Load()
 	for range 50 {
 		f.Tick(100 * ms)
@@ -649,6 +649,10 @@ func TestAFigureThatOpensPausedRestsUntilPlay(t *testing.T) {
 
 	f.Do("play", "")
 	f.Until("playing on", func() bool { return f.Player.T() > 500*ms })
+
+	f.PlayTo()
+	f.Do("play", "")
+	pagetest.Expect(t, "the moment at which it begins again", f.Player.T(), 100*ms)
 }
 
 func TestAFigureAtACaptionOffersToContinue(t *testing.T) {

@@ -17,6 +17,8 @@ type Scrubber struct {
 
 	Markers []scenario.Marker // drawn as circles on the strip
 	End     consensus.Time    // of the script; the strip reaches it even if the visitor has not been there
+	// FigureEnd is where the strip ends exactly, for as long as the cursor is not beyond it. It is 0 outside figures.
+	FigureEnd consensus.Time
 
 	model      view.Scrubber // what the strip of the scene's run shows
 	stripLeft  float64       // in pixels
@@ -69,14 +71,18 @@ func stripEnd(latest consensus.Time) consensus.Time {
 // Draw appends the scrubber to an open display list.
 func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 	theme := display.PanelTheme(s.Dark)
-	seenUntil := picture.LatestSeen(s)
+	seenUntil := min(picture.LatestSeen(s), sc.lastMoment(s))
 	sc.stripLeft = stripMargin
 	sc.stripWidth = max(1, w-2*stripMargin)
 
 	l.Layer(0)
 	scale := view.NewScale(seenUntil, s.Run, sc.OtherRuns...)
+	end := scale.Compress(sc.lastMoment(s))
+	if !sc.endsWithFigure(s) {
+		end = stripEnd(end)
+	}
 	for i, run := range append([]*view.Run{s.Run}, sc.OtherRuns...) {
-		model := sc.modelOf(i, run, scale, stripEnd(scale.Compress(sc.lastMoment(s))))
+		model := sc.modelOf(i, run, scale, end)
 		sc.drawStrip(l, theme, run, &model, sc.layOutStrip(i, h), float64(model.X(seenUntil)))
 		if i == 0 {
 			sc.model = model
@@ -96,7 +102,14 @@ func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 
 // lastMoment returns the latest moment that the visitor can choose.
 func (sc *Scrubber) lastMoment(s *view.Scene) consensus.Time {
+	if sc.endsWithFigure(s) {
+		return sc.FigureEnd
+	}
 	return max(picture.LatestSeen(s), sc.End)
+}
+
+func (sc *Scrubber) endsWithFigure(s *view.Scene) bool {
+	return sc.FigureEnd > 0 && s.Cursor.T <= sc.FigureEnd
 }
 
 // Heights in pixels.

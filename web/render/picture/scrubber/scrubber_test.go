@@ -173,3 +173,16 @@ func TestTheTicksOfCommitsEndAboveTheTimes(t *testing.T) {
 		}
 	}
 }
+
+func TestTheScrubberOfAFigureEndsWithIt(t *testing.T) {
+	s := scenetest.Reign()
+	s.Cursor = s.Run.CursorAt(25 * ms)
+	g := Scrubber{FigureEnd: 70 * ms}
+	scenetest.Shapes(t, &g, 1024, 56, s)
+
+	for x, want := range map[float64]consensus.Time{500: 35 * ms, 1000: 70 * ms} {
+		if got := g.Pick(display.Pt(stripMargin+x, 20), surface.ReachTouch, &s).T; got < want-ms || got > want {
+			t.Errorf("%v pixels into the strip pick %v, want %v", x, got, want)
+		}
+	}
+}
