@@ -45,6 +45,7 @@ func makeFile(args []js.Value) any {
 	timeField := func(name string) consensus.Time { return consensus.Time(order.Get(name).Float()) }
 	span := export.Range{From: max(0, timeField("from")), Until: max(timeField("until"), timeField("from")+consensus.Millisecond)}
 	s := scene.Still(run, view.Cursor{T: timeField("at"), Events: min(max(order.Get("events").Int(), 0), run.Len())})
+	s = scene.Emphasized(s, opened.Markers)
 	s.Dark = order.Get("dark").Bool()
 	s.Frontier = timeField("frontier")
 

@@ -153,7 +153,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	if svg, ok := p.animate(ctx, s); ok {
 		return svg, nil
 	}
-	return scene.SVG(part, linked, p.size.W, p.size.H, p.document), nil
+	return scene.SVG(part, scene.Emphasized(linked, script.Markers), p.size.W, p.size.H, p.document), nil
 }
 
 // previewEnd returns the time of the moment that until names, or the end of the script if until is empty.

@@ -231,6 +231,15 @@ func (f *Figure) WaitsAtCaption() bool {
 	return !f.player.IsPlaying() && f.CaptionMarker() != NoMarker && (end == 0 || f.player.T() != end)
 }
 
+// RestingCaption returns the caption at which the author's run is paused or a loop waits, or else "".
+func (f *Figure) RestingCaption() string {
+	rests := !f.player.IsPlaying() || f.pacer.pauseLeft > 0
+	if i := f.player.MarkerAt(f.player.T()); i >= 0 && rests && !f.isEdited() {
+		return f.player.Markers[i].Caption
+	}
+	return ""
+}
+
 // CaptionMarker returns the marker whose caption is shown, or -1. While the run is paused, that is the marker at the
 // current moment. While it plays, the caption of the last marker stays long enough to be read.
 func (f *Figure) CaptionMarker() int {

@@ -82,6 +82,7 @@ func MovingPicture(s view.Scene, r Range, markers []scenario.Marker, size Size, 
 	if !cluster.CanAnimate(&s) {
 		return nil, errors.New("an SVG animates only the ring and the rows: choose one of them, or export a GIF")
 	}
+	s.Emphasis = view.Emphasis{} // it belongs to one moment
 	size = size.clamped()
 	picture := describePicture(&s, scheme, r.text(s.Run))
 	subtitles := playback.Subtitles(s.Run.Lang, markers, r.From, r.Until)

@@ -62,9 +62,19 @@ func (d *Context) BeginTarget(id consensus.NodeID, status string, attributes ...
 		"aria-label", d.Run.Lang.Clauses(d.Run.Name(id), status), "style", "cursor:pointer")...)
 }
 
-// IsMarked reports whether a target is selected, or whether the visitor or a lesson points at it.
+// IsMarked reports whether a target is selected, or whether the visitor, a lesson or a caption points at it.
 func (d *Context) IsMarked(id consensus.NodeID) bool {
-	return d.Scene.Selected.Node == id || d.Scene.Hover.Node == id || id.IsNode() && d.Scene.Pointer.Nodes.Has(id)
+	s := d.Scene
+	return s.Selected.Node == id || s.Hover.Node == id || id.IsNode() && (s.Pointer.Nodes.Has(id) || s.Emphasis.Nodes.Has(id))
+}
+
+// SpotlightColor returns the color behind what a caption points at. It is a highlighter's yellow, which no term or value has.
+func (d *Context) SpotlightColor() display.RGBA {
+	opacity := .6
+	if d.Scene.Dark {
+		opacity = .55
+	}
+	return display.Opaque(0xffd83d).WithAlpha(opacity * d.Scene.Emphasis.Strength)
 }
 
 // DrawCrown draws the symbol of a leader in a box.

@@ -70,9 +70,14 @@ func Cursor(run *view.Run, moment NamedMoment) view.Cursor {
 
 // CaptionAt returns the translated caption of the last captioned marker at time t, or "".
 func CaptionAt(lang *texts.Language, markers []scenario.Marker, t consensus.Time) string {
+	return texts.Plain(lang.Say(WrittenCaptionAt(markers, t)))
+}
+
+// WrittenCaptionAt is like [CaptionAt], but returns the caption as its author wrote it.
+func WrittenCaptionAt(markers []scenario.Marker, t consensus.Time) string {
 	for _, marker := range slices.Backward(markers) {
 		if marker.At == t && marker.Caption != "" {
-			return texts.Plain(lang.Say(marker.Caption))
+			return marker.Caption
 		}
 	}
 	return ""

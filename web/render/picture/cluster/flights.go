@@ -39,6 +39,8 @@ type flight struct {
 	pillSize    display.Point
 	first, last float64 // the pill stays between these positions on the lane, clear of sender and receiver
 	pillSteps   uint32  // bit i: it is a pill in step i
+
+	callout display.Box // see planCallouts
 }
 
 // newFlight returns a message on its lane, as a mark. ok is false if one of its ends is not in the picture.
@@ -199,31 +201,38 @@ func (d *Drawing) pillFontSize() float64 { return display.Clamp(math.Round(d.Nod
 func (d *Drawing) setLabel(m *flight, text string) {
 	size := d.pillFontSize()
 	m.label.Text = display.ShortenCommand(text, 12*size, size)
-	m.pillSize = display.Pt(display.TextWidth(m.label.Text, size, display.Sans)*1.1+size*1.2, math.Round(size*1.7))
-	if m.isParked {
-		m.pillSize.X += size * arrowWidth
-	}
+	m.pillSize = d.pillSizeOf(m, m.label.Text)
 }
 
-// planPills decides when each message is a pill. Where two pills would meet, a lie keeps its own, and otherwise
-// the earlier message does.
+func (d *Drawing) pillSizeOf(m *flight, text string) display.Point {
+	size := d.pillFontSize()
+	pill := display.Pt(display.TextWidth(text, size, display.Sans)*1.1+size*1.2, math.Round(size*1.7))
+	if m.isParked {
+		pill.X += size * arrowWidth
+	}
+	return pill
+}
+
+// planPills decides when each message is a pill. Where two pills would meet, a lie keeps its own, and so does a
+// message from a node that the caption points at. Otherwise the earlier message does.
 func (d *Drawing) planPills(all []flight) {
 	var obstacles []display.Box
 	var rivals []*flight
 	labeledMax := d.Layout.Traffic().LabeledMax
-	for _, isTurnOfLies := range [...]bool{true, false} {
+	callouts := d.planCallouts(all)
+	for _, isFirstTurn := range [...]bool{true, false} {
 		for i := range all {
 			m := &all[i]
-			if isLie := m.Lie != spec.Honest; isLie != isTurnOfLies {
+			if isFirst := m.Lie != spec.Honest || d.Scene.Emphasis.Nodes.Has(m.From); isFirst != isFirstTurn {
 				continue
 			}
 			isCrowded := d.Run.InFlightAtSend(m.ID) > labeledMax
-			wantsPill := !m.isHeartbeat && !m.isParked && !isCrowded
+			wantsPill := !m.isHeartbeat && !m.isParked && !isCrowded && !m.hasCallout()
 			if !wantsPill || d.wouldHideProposal(m, all[i+1:]) {
 				continue
 			}
 			if obstacles == nil {
-				obstacles = d.pillObstacles()
+				obstacles = append(d.pillObstacles(), callouts...)
 			}
 			d.planPill(m, obstacles, rivals)
 			if m.pillSteps != 0 {
@@ -317,14 +326,17 @@ func (d *Drawing) pillObstacles() []display.Box {
 	return append(obstacles, d.LinkNoteBoxes()...)
 }
 
+func (d *Drawing) isFreeForPill(pill display.Box, obstacles []display.Box) bool {
+	isOnSurface := pill.X >= 0 && pill.X+pill.W <= d.W
+	touchesNode := func(p display.Point) bool { return pill.DistanceTo(p) < d.NodeRadius+ArcGap+1 }
+	return isOnSurface && !slices.ContainsFunc(obstacles, pill.Overlaps) && !slices.ContainsFunc(d.Nodes, touchesNode)
+}
+
 // fitPill plans a pill with a text as if there were no other messages.
 func (d *Drawing) fitPill(m *flight, text string, obstacles []display.Box) {
 	d.setLabel(m, text)
 	isFree := func(position float64) bool {
-		pill := display.BoxAround(m.lane.PointAt(position), m.pillSize)
-		isOnSurface := pill.X >= 0 && pill.X+pill.W <= d.W
-		touchesNode := func(p display.Point) bool { return pill.DistanceTo(p) < d.NodeRadius+ArcGap+1 }
-		return isOnSurface && !slices.ContainsFunc(obstacles, pill.Overlaps) && !slices.ContainsFunc(d.Nodes, touchesNode)
+		return d.isFreeForPill(display.BoxAround(m.lane.PointAt(position), m.pillSize), obstacles)
 	}
 	m.first, m.last = 0, 1
 	m.pillSteps = 0
@@ -347,6 +359,9 @@ func (d *Drawing) fitPill(m *flight, text string, obstacles []display.Box) {
 
 // messageBox returns where a message is now, and whether it is a pill. One that is selected or under the pointer always is.
 func (d *Drawing) messageBox(m *flight) (b display.Box, position float64, isPill bool) {
+	if m.hasCallout() {
+		return m.callout, m.position(d.Now), true
+	}
 	if m.isPillAt(d.Now) {
 		return m.pillAt(d.Now), m.pillPosition(d.Now), true
 	}
@@ -377,7 +392,10 @@ func (d *Drawing) parkMessages(all []flight) {
 	queues := map[view.NetworkLink][]*flight{}
 	for i := range all {
 		m := &all[i]
-		if !m.isParked {
+		if m.hasCallout() {
+			lot.taken = append(lot.taken, m.callout)
+		}
+		if !m.isParked || m.hasCallout() {
 			continue
 		}
 		m.label = wording.FlightLabel(d.Run, m.Flight)

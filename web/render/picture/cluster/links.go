@@ -18,11 +18,13 @@ func (d *Drawing) drawLinks() {
 	for i := range d.Nodes {
 		for j := i + 1; j < len(d.Nodes); j++ {
 			a, b := consensus.NodeID(i+1), consensus.NodeID(j+1)
-			if hasManyCuts && d.State.Cuts[a].Has(b) && d.State.Cuts[b].Has(a) {
-				d.Layout.DrawLink(display.Style{Stroke: d.Danger.WithAlpha(.55), Width: 1, DashOn: 2, DashOff: 5}, a, b)
-			} else {
-				d.drawLink(a, b, isDark)
-			}
+			d.DrawReceding(d.Scene.Emphasis.PassesOver(a, b), func() {
+				if hasManyCuts && d.State.Cuts[a].Has(b) && d.State.Cuts[b].Has(a) {
+					d.Layout.DrawLink(display.Style{Stroke: d.Danger.WithAlpha(.55), Width: 1, DashOn: 2, DashOff: 5}, a, b)
+				} else {
+					d.drawLink(a, b, isDark)
+				}
+			})
 		}
 	}
 

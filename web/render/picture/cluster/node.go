@@ -137,6 +137,7 @@ func (d *Drawing) drawNode(n *trace.Node, p display.Point) {
 		return
 	}
 	seat := d.SeatStatus(n.ID)
+	first := len(d.Shapes())
 	d.beginNodeGroup(n, &seat)
 	d.drawHitArea(p, max(d.NodeRadius+ArcGap, fingerRadius))
 	color, ink := d.NodeColors(n)
@@ -146,6 +147,9 @@ func (d *Drawing) drawNode(n *trace.Node, p display.Point) {
 	// The texts are hidden from assistive technology, so that voice control finds the node by its name alone.
 	d.Group("aria-hidden", "true", "style", "pointer-events:none", "data-testid", "labels-"+strconv.Itoa(int(n.ID)))
 	d.drawDiscText(n, p, nameInk, detailInk)
+	if d.nodeRecedes(n.ID) { // its data does not, because a caption often compares with it
+		d.Recede(first, d.Theme, d.Scene.Emphasis.Strength)
+	}
 	d.Layout.DrawCard(n)
 	d.drawJointHalfLabel(n.ID, p)
 	if n.Up {

@@ -128,13 +128,15 @@ func (c *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	}
 	d := c.Prepare(l, w, h, s)
 	d.Layer(canvasLayer)
+	d.drawSpotlights()
 	d.Layout.DrawBackdrop()
 	d.Layout.DrawTimers()
 	d.drawSelectedPaths()
 	d.drawMessages()
 	d.drawLinkNotes() // after the messages, so that no message covers a note
 	for i := range d.Nodes {
-		d.drawHaloAndTimer(&d.State.Nodes[i], d.Nodes[i])
+		n := &d.State.Nodes[i]
+		d.DrawReceding(d.nodeRecedes(n.ID), func() { d.drawHaloAndTimer(n, d.Nodes[i]) })
 	}
 	for i := range d.Clients {
 		d.drawPauseArc(d.State.Clients[i].Pause, d.Clients[i], d.ClientHalfSide+8)

@@ -104,6 +104,9 @@ func (d *drawing) drawPointer() {
 func (d *drawing) drawRowNames() {
 	for i := range d.state.Nodes {
 		if y := d.y(i); d.isRowVisible(y) {
+			if d.Scene.Emphasis.Nodes.Has(consensus.NodeID(i + 1)) {
+				d.Rect(display.Style{Fill: d.SpotlightColor()}, 2, y+1, d.gutter-4, d.rowHeight-2, d.cellRadius()+2)
+			}
 			d.drawName(&d.state.Nodes[i], y)
 		}
 	}

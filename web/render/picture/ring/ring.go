@@ -10,6 +10,7 @@ import (
 
 func (l *layout) Update() {
 	l.quorums = shape.Tallies(l.Scene, l.State, func(value string) string { return display.ShortenCommand(value, 110, 13) })
+	l.makeWayForEmphasis()
 }
 
 func (l *layout) DrawBackdrop() {

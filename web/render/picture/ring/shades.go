@@ -24,7 +24,7 @@ func (l *layout) drawQuorumShades() {
 			style = display.Style{Fill: fill.WithAlpha(.14), Stroke: fill.WithAlpha(.35), Width: 1}
 		}
 		// Each outline is a little tighter than the one before, so that none hides another.
-		l.Poly(style, display.Closed, l.hull(q.Nodes, l.HullRadius()-2*float64(i))...)
+		l.drawTallyPart(q, func() { l.Poly(style, display.Closed, l.hull(q.Nodes, l.HullRadius()-2*float64(i))...) })
 	}
 }
 
@@ -83,30 +83,32 @@ func (l *layout) quorumFontSize() float64 { return display.Clamp(math.Round(l.No
 
 // drawQuorumLabels writes the texts of the quorums.
 func (l *layout) drawQuorumLabels() {
-	size := l.quorumFontSize()
 	for i, label := range l.quorumLabels() {
-		q := &l.quorums[i]
-		if q.IsFaded {
-			continue
+		if q := &l.quorums[i]; !q.IsFaded {
+			l.drawTallyPart(q, func() { l.drawQuorumLabel(q, &label) })
 		}
-		style := display.Style{Fill: l.TextOfHue(q.Hue), Stroke: l.Paper.WithAlpha(.85), Width: 3, FontSize: uint8(size), Bold: true, Align: display.Middle}
-		if q.IsRemark {
-			style.Fill, style.Bold = l.Text, false
-		}
-		l.Group("data-testid", "quorum", "role", "img", "aria-label", l.describeQuorum(q), "style", "pointer-events:none")
-		for k, line := range label.lines {
-			p := display.Pt(label.X+label.W/2, label.Y+size+float64(k)*quorumLineHeight(q, size))
-			if s := k - len(label.lines) + len(q.Statements); s >= 0 && isEvidence(q) {
-				l.DrawQuote(&q.Statements[s], display.Pt(p.X, p.Y-size*.34))
-			} else {
-				l.Label(style, p.X, p.Y, line)
-			}
-		}
-		if label.hasBoxes {
-			l.drawTallyBoxes(q, label.Box)
-		}
-		l.Ungroup()
 	}
+}
+
+func (l *layout) drawQuorumLabel(q *shape.Tally, label *quorumLabel) {
+	size := l.quorumFontSize()
+	style := display.Style{Fill: l.TextOfHue(q.Hue), Stroke: l.Paper.WithAlpha(.85), Width: 3, FontSize: uint8(size), Bold: true, Align: display.Middle}
+	if q.IsRemark {
+		style.Fill, style.Bold = l.Text, false
+	}
+	l.Group("data-testid", "quorum", "role", "img", "aria-label", l.describeQuorum(q), "style", "pointer-events:none")
+	for k, line := range label.lines {
+		p := display.Pt(label.X+label.W/2, label.Y+size+float64(k)*quorumLineHeight(q, size))
+		if s := k - len(label.lines) + len(q.Statements); s >= 0 && isEvidence(q) {
+			l.DrawQuote(&q.Statements[s], display.Pt(p.X, p.Y-size*.34))
+		} else {
+			l.Label(style, p.X, p.Y, line)
+		}
+	}
+	if label.hasBoxes {
+		l.drawTallyBoxes(q, label.Box)
+	}
+	l.Ungroup()
 }
 
 // thresholdGap is the space for the line that marks the threshold of a tally, in pixels.

@@ -30,6 +30,12 @@ func Still(run *view.Run, at view.Cursor) view.Scene {
 	}
 }
 
+// Emphasized returns a scene that points at the nodes that are bold in the caption of its moment.
+func Emphasized(s view.Scene, markers []scenario.Marker) view.Scene {
+	s.Emphasis = view.EmphasisOf(s.Run, s.Cursor, playback.WrittenCaptionAt(markers, s.Cursor.T))
+	return s
+}
+
 // FigureSVG returns a figure at one moment as a picture, as it looks in an article before it runs. The
 // picture has the height of the figure. markers are those of the run, and p.Title is that of the figure.
 func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p display.Document) []byte {
@@ -37,7 +43,7 @@ func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p d
 	if HasFlow(f.View) && s.FlowDetail == "" {
 		s = f.flowPoster(s, width, markers)
 	}
-	return sectionsSVG(s, f.sections(width), float64(width), float64(f.Height(width)), markers, p)
+	return sectionsSVG(Emphasized(s, markers), f.sections(width), float64(width), float64(f.Height(width)), markers, p)
 }
 
 // flowPoster turns the still of an Excerpt into an unfolded frame of the running figure, because a folded story would
@@ -107,6 +113,9 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 func DrawSlide(s view.Scene, f Figure, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
 	const wide = true
 	s = f.Frame(s)
+	if s.Motionless {
+		s = Emphasized(s, markers)
+	}
 	if HasFlow(f.View) && s.IsBesideStory && s.FlowDetail == "" { // a still would fold what its caption describes
 		s.IsStill = false
 	}
