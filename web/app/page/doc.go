@@ -20,6 +20,7 @@
 //	card.go          the buttons of the card, which a lesson, a room or practice fills
 //	scene.go         what the pictures show
 //	figure.go        captions and pseudocode in a figure
+//	emphasis.go      when a caption points at nodes, and how that fades
 //	report.go        what a screen reader hears after an action
 //	alarm.go         the notice of a violated invariant
 //	whatif.go        the offer to replay a run that went wrong

@@ -68,7 +68,7 @@ func (d *Context) IsMarked(id consensus.NodeID) bool {
 	return s.Selected.Node == id || s.Hover.Node == id || id.IsNode() && (s.Pointer.Nodes.Has(id) || s.Emphasis.Nodes.Has(id))
 }
 
-// SpotlightColor returns the color behind what a caption points at. It is a highlighter's yellow, which no term or value has.
+// SpotlightColor returns the color around what a caption points at. It is a highlighter's yellow, which no term or value has.
 func (d *Context) SpotlightColor() display.RGBA {
 	opacity := .6
 	if d.Scene.Dark {

@@ -27,11 +27,12 @@ func (d *Drawing) nodeRecedes(id consensus.NodeID) bool {
 	return d.Scene.Emphasis.PassesOver(id) && !d.IsHighlighted(id)
 }
 
-// drawSpotlights draws a patch of color behind each node that the caption points at. A ring would resemble a timer or a lease.
+// drawSpotlights draws a broad band of color around each node that the caption points at. A line would resemble a timer or a lease.
 func (d *Drawing) drawSpotlights() {
+	width := d.HullRadius() + 3 - d.NodeRadius
 	for i, p := range d.Nodes {
 		if d.Scene.Emphasis.Nodes.Has(consensus.NodeID(i + 1)) {
-			d.Circle(display.Style{Fill: d.SpotlightColor()}, p, d.HullRadius()+3)
+			d.Circle(display.Style{Stroke: d.SpotlightColor(), Width: float32(width)}, p, d.NodeRadius+width/2)
 		}
 	}
 }

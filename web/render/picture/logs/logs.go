@@ -105,7 +105,7 @@ func (d *drawing) drawRowNames() {
 	for i := range d.state.Nodes {
 		if y := d.y(i); d.isRowVisible(y) {
 			if d.Scene.Emphasis.Nodes.Has(consensus.NodeID(i + 1)) {
-				d.Rect(display.Style{Fill: d.SpotlightColor()}, 2, y+1, d.gutter-4, d.rowHeight-2, d.cellRadius()+2)
+				d.Rect(display.Style{Stroke: d.SpotlightColor(), Width: 3}, 2, y+1, d.gutter-5, d.rowHeight-2, d.cellRadius()+2)
 			}
 			d.drawName(&d.state.Nodes[i], y)
 		}
