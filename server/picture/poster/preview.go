@@ -106,6 +106,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	lang := texts.For(options.Lang)
 	r.View.SetLanguage(lang)
 	s := scene.Still(&r.View, at)
+	s.Captions = &script.Markers
 	part, err := r.choosePart(options, &s)
 	if err != nil {
 		return nil, err

@@ -85,6 +85,7 @@ func MovingPicture(s view.Scene, r Range, markers []scenario.Marker, size Size, 
 	s.Emphasis = view.Emphasis{} // it belongs to one moment
 	size = size.clamped()
 	picture := describePicture(&s, scheme, r.text(s.Run))
+	s.Captions = &markers
 	subtitles := playback.Subtitles(s.Run.Lang, markers, r.From, r.Until)
 	return cluster.Animate(s, size.W, size.H, cluster.Animation{Document: picture, From: r.From, Until: r.Until, Subtitles: subtitles})
 }

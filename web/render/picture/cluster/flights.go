@@ -55,8 +55,25 @@ func (d *Drawing) newFlight(f *trace.Flight) (m flight, ok bool) {
 	return m, ok
 }
 
-// flights returns the messages in the picture, the oldest first and the lost ones last.
+// flights returns the messages in the picture with their pills, the oldest first and the lost ones last.
 func (d *Drawing) flights() []flight {
+	all := d.unplannedFlights()
+	d.planPills(all)
+	if d.State.Manual {
+		d.parkMessages(all)
+	}
+
+	// The plan lets a fast pill cross a slow one between two of its steps, and a picture that stands still would keep that overlap.
+	if d.Scene.Motionless && !d.IsAnimated {
+		d.dropOverlappingPills(all)
+	}
+
+	d.flightBuffer = all
+	return all
+}
+
+// unplannedFlights returns the messages in the picture, all as marks.
+func (d *Drawing) unplannedFlights() []flight {
 	all := d.flightBuffer[:0]
 	for i := range d.State.Messages {
 		if m, ok := d.newFlight(&d.State.Messages[i]); ok {
@@ -85,18 +102,6 @@ func (d *Drawing) flights() []flight {
 			all = append(all, m)
 		}
 	}
-
-	d.planPills(all)
-	if d.State.Manual {
-		d.parkMessages(all)
-	}
-
-	// The plan lets a fast pill cross a slow one between two of its steps, and a picture that stands still would keep that overlap.
-	if d.Scene.Motionless && !d.IsAnimated {
-		d.dropOverlappingPills(all)
-	}
-
-	d.flightBuffer = all
 	return all
 }
 

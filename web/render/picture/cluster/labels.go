@@ -28,7 +28,7 @@ func (d *Drawing) ActivityText(n *trace.Node, role spec.RoleInfo) string {
 		return label
 	case activity != "":
 		return activity
-	case !role.IsLeader && n.Vote != consensus.None && n.Leader == consensus.None:
+	case !role.IsLeader && n.Vote != consensus.None && n.Vote != n.ID && n.Leader == consensus.None: // its own candidacy is over
 		return d.Run.Lang.Get("scene.voted") + " " + d.Run.Name(n.Vote)
 	}
 	return wording.NodeRole(d.Run, d.State, n)
@@ -38,7 +38,7 @@ func (d *Drawing) ActivityText(n *trace.Node, role spec.RoleInfo) string {
 // users of voice control can say what they see.
 func (d *Drawing) describeNode(n *trace.Node, role spec.RoleInfo) string {
 	seat := d.SeatStatus(n.ID)
-	description := d.Run.Lang.Clauses(d.Run.Name(n.ID), seat.PersonName, seat.AwayLabel, seat.GoneLabel)
+	description := d.Run.Lang.Clauses(d.Run.Name(n.ID), d.Run.Setup.HostName(n.ID), seat.PersonName, seat.AwayLabel, seat.GoneLabel)
 	if !n.Up {
 		switch {
 		case d.Scene.Cursor.Events > 0:
@@ -80,7 +80,9 @@ func Describe(s *view.Scene) (descriptions []string) {
 	if s.Run.Protocol == nil {
 		return nil
 	}
-	d := new(Picture).Prepare(new(display.List), 1, 1, s)
+	moment := *s
+	moment.Captions = nil // they matter only to places
+	d := new(Picture).Prepare(new(display.List), 1, 1, &moment)
 	for i := range d.State.Nodes {
 		n := &d.State.Nodes[i]
 		descriptions = append(descriptions, d.describeNode(n, d.Run.Role(n.Role)))

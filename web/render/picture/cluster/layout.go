@@ -27,6 +27,7 @@ type Plan interface {
 type Space struct {
 	Nodes, Clients int
 	HasSeats       bool    // people run the nodes; see Drawing.SeatStatus
+	HostEms        float64 // the width of the longest name of a host, in font sizes; 0 without hosts
 	IsBesideLogs   bool    // see view.Scene
 	Top            float64 // the height of the strip whose left end the service occupies, in pixels; may be 0
 }

@@ -127,19 +127,23 @@ func (d *Drawing) LinkNoteBoxes() (boxes []display.Box) {
 	return boxes
 }
 
+const (
+	cutHalfGap = .045 // from the middle of a cut lane to its bars, as a share of the lane
+	cutHalfBar = 6    // in pixels
+)
+
 // drawCutLane draws a lane that is cut: dotted, with a gap between two bars in the middle.
 func (d *Drawing) drawCutLane(l Lane) {
-	const halfGap = .045 // as a share of the lane
 	dotted := display.Style{Stroke: d.Danger, Width: 1.25, DashOn: 2, DashOff: 5, RoundEnds: true}
 	bar := display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}
 
-	first := l.between(0, .5-halfGap)
-	second := l.between(.5+halfGap, 1)
+	first := l.between(0, .5-cutHalfGap)
+	second := l.between(.5+cutHalfGap, 1)
 	d.Curve(dotted, first.From, first.Control, first.To)
 	d.Curve(dotted, second.From, second.Control, second.To)
 
-	halfBar := l.DirectionAt(.5).TurnRight().Times(6)
-	for _, f := range [...]float64{.5 - halfGap, .5 + halfGap} {
+	halfBar := l.DirectionAt(.5).TurnRight().Times(cutHalfBar)
+	for _, f := range [...]float64{.5 - cutHalfGap, .5 + cutHalfGap} {
 		p := l.PointAt(f)
 		d.Line(bar, p.X-halfBar.X, p.Y-halfBar.Y, p.X+halfBar.X, p.Y+halfBar.Y)
 	}

@@ -69,14 +69,12 @@ func Arrange(plan Plan, w, h float64, space Space) *Drawing {
 // Prepare returns the drawing of a scene, which is valid until the picture is used again. l receives its shapes, and may
 // be nil if nothing is drawn.
 func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing {
-	st := s.Run.State(s.Cursor.Events)
-	for len(st.Nodes) < c.nodeCountMin {
-		st = st.Clone()
-		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
-	}
-
+	st := withNodes(s.Run.State(s.Cursor.Events), c.nodeCountMin)
 	plan := s.Run.Presenter.(Presenter).Plan(s, st)
 	space := Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st), HasSeats: c.Seats != nil, IsBesideLogs: s.IsBesideLogs}
+	for _, host := range s.Run.Setup.Hosts {
+		space.HostEms = max(space.HostEms, display.TextWidth(host, 1, display.Sans))
+	}
 	if hasService, _ := s.Run.HasService(st); hasService && h >= 260 && c.nodeCountMin == 0 { // an animation cannot move its nodes
 		space.Top = 38
 	}
@@ -100,6 +98,15 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 	d.addByzantineNodeNotes()
 	d.Layout.Update()
 	return d
+}
+
+// withNodes returns a state, or a copy to which nodes are added until it has count of them.
+func withNodes(st *trace.State, count int) *trace.State {
+	for len(st.Nodes) < count {
+		st = st.Clone()
+		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
+	}
+	return st
 }
 
 // shownClientCount returns how many clients are drawn. A live room has spare clients for a class, which would only take

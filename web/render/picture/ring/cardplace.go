@@ -95,7 +95,7 @@ func (l *layout) floorBelow(card display.Box) float64 {
 func (l *layout) isAmbiguous(i int, card display.Box) bool {
 	lines := []float64{card.Y + l.card.roleHeight() + l.card.lineHeight()/2, card.Y + card.H - boxGap - l.card.lineHeight()/2}
 	if l.card.hasRole && !l.mayOmitRoles {
-		lines = append(lines, card.Y+l.card.roleHeight()/2)
+		lines = append(lines, card.Y+(l.card.roleHeight()-l.card.hostHeight())/2)
 	}
 
 	shortWord := display.Clamp(l.Nodes[i].X, card.X+card.W/4, card.X+card.W*3/4) // it moves toward its node

@@ -4,13 +4,19 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/shape"
 )
 
 func (l *layout) Update() {
-	l.quorums = shape.Tallies(l.Scene, l.State, func(value string) string { return display.ShortenCommand(value, 110, 13) })
+	l.quorums = talliesOf(l.Drawing)
 	l.makeWayForEmphasis()
+	l.updateCaptions()
+}
+
+func talliesOf(d *cluster.Drawing) []shape.Tally {
+	return shape.Tallies(d.Scene, d.State, func(value string) string { return display.ShortenCommand(value, 110, 13) })
 }
 
 func (l *layout) DrawBackdrop() {

@@ -74,8 +74,8 @@ func (l *layout) hull(nodes consensus.NodeSet, r float64) (outline []display.Poi
 // quorumLabel is the text of a quorum in its place. It is empty if there is no free place.
 type quorumLabel struct {
 	display.Box
-	lines    []string
-	hasBoxes bool // the tally's boxes are below the lines
+	lines  []string
+	boxEms float64 // the width of each of the tally's boxes below the lines, in font sizes; 0 if it has none
 }
 
 // quorumFontSize returns the size of the texts of quorums.
@@ -105,8 +105,8 @@ func (l *layout) drawQuorumLabel(q *shape.Tally, label *quorumLabel) {
 			l.Label(style, p.X, p.Y, line)
 		}
 	}
-	if label.hasBoxes {
-		l.drawTallyBoxes(q, label.Box)
+	if label.boxEms > 0 {
+		l.drawTallyBoxes(q, *label)
 	}
 	l.Ungroup()
 }
@@ -117,19 +117,26 @@ const thresholdGap = 6
 // tallyPadding is the space above and below the boxes of a tally together, in pixels.
 const tallyPadding = 8
 
-// tallySize returns the size of the row of boxes of a tally. The boxes of a large cluster, or on a phone, are narrower.
-func (l *layout) tallySize(q *shape.Tally) display.Point {
-	size := l.quorumFontSize()
-	ems := 1.75
+// slimBoxEms is the width of the boxes of a tally that must squeeze in between messages, in font sizes.
+const slimBoxEms = .8
+
+// usualBoxEms returns the width of a tally's boxes, in font sizes.
+func (l *layout) usualBoxEms() float64 {
 	if l.W < picture.NarrowWidth {
-		ems = 1.2
+		return 1.2
 	}
+	return 1.75
+}
+
+// tallySize returns the size of the row of boxes of a tally. The boxes of a large cluster are narrower.
+func (l *layout) tallySize(q *shape.Tally, ems float64) display.Point {
+	size := l.quorumFontSize()
 	return display.Pt(size*min(ems*float64(q.Voters), 10)+thresholdGap, size*1.2+tallyPadding)
 }
 
 // drawTallyBoxes draws a box for each voter at the bottom of a label, fills one for each reply, and marks the threshold.
-func (l *layout) drawTallyBoxes(q *shape.Tally, label display.Box) {
-	row := l.tallySize(q)
+func (l *layout) drawTallyBoxes(q *shape.Tally, label quorumLabel) {
+	row := l.tallySize(q, label.boxEms)
 	replies := q.Replies.Members()
 	x := label.Center().X - row.X/2
 	y := label.Y + label.H - row.Y + 5

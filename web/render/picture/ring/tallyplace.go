@@ -16,6 +16,7 @@ type labelCache struct {
 	labels []quorumLabel
 
 	quorums    []shape.Tally
+	lifespans  []lifespan
 	partition  []consensus.NodeSet
 	linkNotes  []display.Box
 	hasService bool
@@ -27,11 +28,12 @@ func (l *layout) quorumLabels() []quorumLabel {
 	linkNotes := l.LinkNoteBoxes()
 	c := &l.labelCache
 	hasSameObstacles := slices.Equal(l.State.Groups, c.partition) && slices.Equal(linkNotes, c.linkNotes) && hasService == c.hasService
-	if hasSameObstacles && slices.Equal(l.quorums, c.quorums) {
+	if hasSameObstacles && slices.Equal(l.quorums, c.quorums) && slices.Equal(l.lifespans, c.lifespans) {
 		return c.labels
 	}
 
-	search := labelSearch{layout: l, taken: append(l.labelObstacles(hasService), linkNotes...)}
+	obstacles := append(l.labelObstacles(hasService), linkNotes...)
+	search := labelSearch{layout: l, taken: slices.Clone(obstacles), gridStep: usualGridStep}
 	for _, wall := range l.Walls(l.State) {
 		search.walls = append(search.walls, slices.Concat(wall.Pieces...)...)
 	}
@@ -41,12 +43,13 @@ func (l *layout) quorumLabels() []quorumLabel {
 		for i, q := range l.quorums {
 			if q.IsSubject == isTurnOfSubjects && !q.IsFaded {
 				labels[i] = search.place(&q, l.labelAnchors(i))
-				search.taken = append(search.taken, labels[i].Grown(3))
+				search.taken = append(search.taken, labels[i].Grown(labelGap))
 			}
 		}
 	}
+	search.clearCaptions(labels, obstacles)
 
-	*c = labelCache{labels, l.quorums, slices.Clone(l.State.Groups), linkNotes, hasService}
+	*c = labelCache{labels, l.quorums, l.lifespans, slices.Clone(l.State.Groups), linkNotes, hasService}
 	return labels
 }
 
@@ -102,17 +105,29 @@ const (
 	middleWeight  = .3   // for each pixel from the middle of its nodes
 )
 
+// Distances in pixels.
+const (
+	labelGap      = 3
+	usualGridStep = 6
+	fineGridStep  = 3 // the gaps between messages are narrow
+)
+
 // A labelSearch looks for the places of the quorums' texts, one after another.
 type labelSearch struct {
 	*layout
 	taken []display.Box
 	walls []display.Point // along their center lines
+
+	gridStep   float64
+	lifespan   lifespan // empty unless the label is being moved out of the way at its captions
+	keepsBoxes bool     // it had boxes before that
 }
 
 // place finds the best form and place for the text of a quorum: near some nodes, and out of the way of messages if
 // possible. It returns the zero label if nothing fits.
 func (s *labelSearch) place(q *shape.Tally, near consensus.NodeSet) (best quorumLabel) {
-	const gridStep, margin = 6, 2
+	const margin = 2
+	gridStep := s.gridStep
 	anchors := near.Members()
 	middle := s.Center
 	for i, id := range anchors {
@@ -122,6 +137,12 @@ func (s *labelSearch) place(q *shape.Tally, near consensus.NodeSet) (best quorum
 	bestCost := math.Inf(1)
 	for _, form := range s.labelForms(q) {
 		label := form.quorumLabel
+		switch {
+		case s.keepsBoxes && label.boxEms == 0:
+			form.cost += lostBoxesCost
+		case s.keepsBoxes && len(label.lines) == 0:
+			form.cost += lostWordsCost
+		}
 		for label.Y = margin; label.Y+label.H < s.H; label.Y += gridStep {
 			for label.X = margin; label.X+label.W < s.W; label.X += gridStep {
 				toNode := s.distanceToNearest(label.Box, anchors)
@@ -134,7 +155,7 @@ func (s *labelSearch) place(q *shape.Tally, near consensus.NodeSet) (best quorum
 					continue
 				}
 
-				cost += s.penalty(q, label.Box, toNode)
+				cost += s.penalty(q, label.Box, toNode) + s.captionPenalty(label.Box)
 				if cost < bestCost {
 					best, bestCost = label, cost
 				}
@@ -151,11 +172,18 @@ type labelForm struct {
 }
 
 // labelForms returns the ways to show a quorum.
-func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
+func (s *labelSearch) labelForms(q *shape.Tally) (forms []labelForm) {
 	const withBoxes, withoutBoxes = true, false
 	add := func(layouts [][]string, hasBoxes bool, cost float64) {
 		for _, lines := range layouts {
-			forms = append(forms, labelForm{l.measureQuorumLabel(q, lines, hasBoxes), cost + lineCost*float64(len(lines))})
+			cost, boxEms := cost+lineCost*float64(len(lines)), 0.
+			if hasBoxes {
+				boxEms = s.usualBoxEms()
+			}
+			forms = append(forms, labelForm{s.measureQuorumLabel(q, lines, boxEms), cost})
+			if isMakingWay := s.lifespan != (lifespan{}); hasBoxes && isMakingWay {
+				forms = append(forms, labelForm{s.measureQuorumLabel(q, lines, slimBoxEms), cost + slimCost})
+			}
 		}
 	}
 
@@ -174,7 +202,7 @@ func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
 	parts := display.SplitInTwo(q.Text)
 	isCounting := !q.IsRemark && (!q.IsComplete || q.IsVoid)
 	if isCounting && len(parts) == 2 && strings.ContainsAny(parts[0], ":：") {
-		add([][]string{parts[1:], display.SplitInTwo(parts[1])}, withoutBoxes, countOnlyCost)
+		add([][]string{parts[1:], display.SplitInTwo(parts[1])}, s.keepsBoxes, countOnlyCost)
 		if q.Needed > 0 && !q.IsComplete {
 			add([][]string{parts[:1]}, withBoxes, valueOnlyCost)
 		}
@@ -183,11 +211,11 @@ func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
 }
 
 // measureQuorumLabel returns a label at the origin that holds some lines of a quorum's text.
-func (l *layout) measureQuorumLabel(q *shape.Tally, lines []string, hasBoxes bool) quorumLabel {
+func (l *layout) measureQuorumLabel(q *shape.Tally, lines []string, boxEms float64) quorumLabel {
 	size := l.quorumFontSize()
 	box := display.Box{H: float64(len(lines)) * quorumLineHeight(q, size)}
-	if hasBoxes {
-		tally := l.tallySize(q)
+	if boxEms > 0 {
+		tally := l.tallySize(q, boxEms)
 		box.W = tally.X
 		box.H += tally.Y
 	}
@@ -199,7 +227,7 @@ func (l *layout) measureQuorumLabel(q *shape.Tally, lines []string, hasBoxes boo
 	for _, line := range lines {
 		box.W = max(box.W, display.TextWidth(line, size, display.Sans)*widthFactor+6)
 	}
-	return quorumLabel{box, lines, hasBoxes}
+	return quorumLabel{box, lines, boxEms}
 }
 
 // distanceToNearest returns the distance from a box to the nearest of some nodes, but at most the width of the picture.

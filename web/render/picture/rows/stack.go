@@ -15,6 +15,7 @@ type stack struct {
 	RoleHeight float64   // of the line above a tray; 0 if there is no room for it
 	step       float64   // the height of a row
 	linkWidth  float64   // the space for links, to the left of the nodes
+	hostWidth  float64   // the space for hosts, to the right of the nodes; 0 if they stand below them
 	wallGaps   []float64 // by NodeID-1: how far above a node's center a wall runs
 	hasBands   bool      // each row has a line above and below its tray, for the labels of sets; the role is in the lower one
 	sets       [2]placedSet
@@ -156,13 +157,13 @@ func (l *stack) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
 	return walls
 }
 
-// Obstacles adds the labels of the sets and the lines above the trays.
+// Obstacles adds the labels of the sets, the hosts, and the lines above the trays.
 func (l *stack) Obstacles() []display.Box {
 	obstacles := append(l.Base.Obstacles(), l.sets[0].labelBox, l.sets[1].labelBox)
 	for _, tray := range l.Cards {
 		obstacles = append(obstacles, display.Box{X: tray.X, Y: tray.Y - l.RoleHeight, W: tray.W, H: l.RoleHeight})
 	}
-	return obstacles
+	return append(obstacles, l.hostBoxes()...)
 }
 
 // ShowsTerms is true unless timestamps order the data.

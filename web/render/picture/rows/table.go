@@ -47,6 +47,7 @@ type Marker struct {
 // NewTable places rows of equal rank. It leaves no space for headings, sets or markers.
 func NewTable(d *cluster.Drawing, space cluster.Space) Table {
 	l := Table{stack: newStack(d, space, false /* isPipeline */, false /* hasSets */)}
+	l.makeRoomForHosts(space, l.step)
 	tray := l.Cards[0]
 	l.firstCell = display.Box{X: 2, Y: 1, W: tray.W/float64(l.Columns) - 4*l.Scale, H: min(tray.H-2, 36*l.Scale)}
 	l.MoveDown(space.Top)
@@ -110,6 +111,12 @@ func NewTieredTable(d *cluster.Drawing, space cluster.Space, headCount int) Tabl
 			l.ClientBoxes[i].Y += shift
 			l.Plates[i].Y += shift
 		}
+	}
+
+	if headCount > 1 {
+		l.makeRoomForHosts(space, l.step*headShare)
+	} else {
+		l.makeRoomForHosts(space, l.step)
 	}
 
 	tray := l.Cards[headCount]
@@ -241,6 +248,7 @@ func (l *Table) drawTierNames() {
 
 // DrawCard draws the cells of a node, and frames the one that a lesson points at.
 func (l *Table) DrawCard(n *trace.Node) {
+	l.DrawHost(n.ID)
 	row := l.contents.Row(n)
 	for column := range row.Cells {
 		c, b := &row.Cells[column], l.CellBox(n.ID, column)

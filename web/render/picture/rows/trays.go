@@ -24,6 +24,7 @@ type trayPlan struct{ isPipeline, hasSets bool }
 
 func (p trayPlan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	l := &trays{newStack(d, space, p.isPipeline, p.hasSets)}
+	l.makeRoomForHosts(space, l.step)
 	l.MoveDown(space.Top)
 	return l
 }
@@ -84,6 +85,7 @@ func (l *trays) DrawBackdrop() {
 // DrawCard draws a node's data, with its role and notes above. An item has the same place in all trays, and a pipeline
 // flows from left to right.
 func (l *trays) DrawCard(n *trace.Node) {
+	l.DrawHost(n.ID)
 	tray := l.Cards[n.ID-1]
 	frame := display.Style{Fill: l.SurfaceColor(), Stroke: l.Dim.WithAlpha(.35), Width: 1.25}
 	if !n.Up {

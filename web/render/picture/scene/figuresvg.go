@@ -39,6 +39,7 @@ func Emphasized(s view.Scene, markers []scenario.Marker) view.Scene {
 // FigureSVG returns a figure at one moment as a picture, as it looks in an article before it runs. The
 // picture has the height of the figure. markers are those of the run, and p.Title is that of the figure.
 func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p display.Document) []byte {
+	s.Captions = &markers
 	s = f.Frame(s)
 	if HasFlow(f.View) && s.FlowDetail == "" {
 		s = f.flowPoster(s, width, markers)
@@ -112,6 +113,7 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 // DrawSlide draws a wide figure without its scrubber. Enlarged by scale, the drawing fills w by h pixels.
 func DrawSlide(s view.Scene, f Figure, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
 	const wide = true
+	s.Captions = &markers
 	s = f.Frame(s)
 	if s.Motionless {
 		s = Emphasized(s, markers)

@@ -79,6 +79,7 @@ func (l *layout) Reword(x inspect.Exchange) inspect.Exchange {
 // DrawCard draws a replica's records, and above them what is unusual about it.
 func (l *layout) DrawCard(n *trace.Node) {
 	if n.ID == masterID {
+		l.DrawHost(n.ID)
 		l.drawMaster()
 		return
 	}

@@ -84,12 +84,17 @@ func (l *layout) DrawCard(n *trace.Node) {
 	}
 
 	lines := []line{{text: l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name), ink: l.Dim}, state}
-	switch notes := l.Notes(n.ID); {
+	switch notes, host := l.Notes(n.ID), l.Run.Setup.HostName(n.ID); {
 	case len(notes) > 0:
-		lines[0] = line{text: strings.Join(notes, ", "), ink: l.Danger}
+		lines[0] = line{text: strings.TrimPrefix(host+" · "+strings.Join(notes, ", "), " · "), ink: l.Danger}
 	case seat != cluster.SeatStatus{}:
 		lines[0].text = ""
 		l.DrawSeat(n.ID, display.Box{X: b.X, Y: min(b.Y, b.Center().Y-l.lineHeight), W: b.W, H: l.lineHeight})
+	case host != "":
+		if both := host + " · " + lines[0].text; n.ID < firstJournal && display.TextWidth(both, l.LabelSize(), display.Sans) <= b.W {
+			host = both
+		}
+		lines[0] = line{text: display.ShortenCommand(host, b.W, display.FittedSize(host, b.W, l.LabelSize())), ink: l.Text}
 	case n.ID >= firstJournal:
 		lines = lines[1:]
 	}

@@ -86,6 +86,7 @@ func (l *layout) Reword(x inspect.Exchange) inspect.Exchange {
 // DrawCard draws a replica's records, and above them what is unusual about it.
 func (l *layout) DrawCard(n *trace.Node) {
 	if l.isController(n.ID) {
+		l.DrawHost(n.ID)
 		l.drawController(n)
 		return
 	}

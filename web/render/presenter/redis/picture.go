@@ -26,7 +26,7 @@ type plan struct{ monitors int }
 type layout struct {
 	rows.Base
 	monitors int           // the first nodes
-	seats    []display.Box // by NodeID-1: the line between a node and its card for who runs it; nil outside live rooms
+	seats    []display.Box // by NodeID-1: the line between a node and its card for who runs it, or else its host; may be nil
 }
 
 // Arrange places, from top to bottom: the monitors' opinions, the monitors, the servers, their data, and the
@@ -43,7 +43,7 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	monitorCount, serverCount := p.monitors, space.Nodes-p.monitors
 
 	seatHeight := 0.
-	if space.HasSeats {
+	if space.HasSeats || space.HostEms > 0 {
 		seatHeight = 14
 	}
 	tiersHeight := tierDistance + 2*tierMargin + 2*seatHeight
@@ -86,7 +86,7 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 			center := display.Pt(p.X, p.Y+cardOffsets[tier]*unit)
 			l.Cards = append(l.Cards, display.BoxAround(center, display.Pt(step*.92, cardHeight*unit)))
 
-			if space.HasSeats {
+			if seatHeight > 0 {
 				seat := display.Pt(p.X, space.Top+p.Y+seatOffsets[tier]*unit)
 				l.seats = append(l.seats, display.BoxAround(seat, display.Pt(step*.8, seatHeight*unit)))
 			}
@@ -281,8 +281,12 @@ func (l *layout) drawMonitoring() {
 
 // DrawCard writes a monitor's opinion above it, or draws a server's last writes below it.
 func (l *layout) DrawCard(n *trace.Node) {
-	if l.seats != nil {
+	if l.SeatStatus(n.ID) != (cluster.SeatStatus{}) {
 		l.DrawSeat(n.ID, l.seats[n.ID-1])
+	} else if host := l.Run.Setup.HostName(n.ID); host != "" {
+		b := l.seats[n.ID-1]
+		host = display.ShortenCommand(host, b.W, display.FittedSize(host, b.W, l.LabelSize()))
+		l.WriteCentered(host, b, display.Style{Fill: l.Text}, min(l.LabelSize(), b.H))
 	}
 
 	card := l.Cards[n.ID-1]
