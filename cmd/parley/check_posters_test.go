@@ -5,11 +5,13 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"html"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"parley/cmd/parley/article"
 	"parley/server/picture/offline"
 )
 
@@ -46,6 +48,48 @@ func TestCheckComparesAPastedPosterWithItsPage(t *testing.T) {
 	writeFiles(t, dir, map[string]string{"crash.html": page})
 	check(line).mustMatch(t, statusUsage, "this poster is not of the figure")
 	check(drawnDifferently(t, ownLine, "minority", "few")).mustMatch(t, statusOK)
+}
+
+func TestThePosterHasAMomentOfItsOwn(t *testing.T) {
+	needSite(t)
+	dir := t.TempDir()
+	showsOnly := func(file, caption string) {
+		t.Helper()
+		svg, err := os.ReadFile(filepath.Join(dir, file))
+		if shown := regexp.MustCompile(`Caption \w+`).FindString(string(svg)); err != nil || shown != caption {
+			t.Errorf("%s shows %q, want %q (error: %v)", file, shown, caption, err)
+		}
+	}
+	const script = "figure a t=m1 poster=m2\nnodes 3\nat 300ms mark Caption one\nat 400ms mark Caption two\nat 500ms mark Caption three\n"
+	export := func(flags ...string) result { return parley(script, append([]string{"export", "-"}, flags...)...) }
+
+	made := export("-dir", dir, "-path", ".")
+	made.mustMatch(t, statusOK)
+	showsOnly("a.svg", "Caption two")
+	showsOnly("a.phone.svg", "Caption two")
+	if page, _ := article.LoadExported(filepath.Join(dir, "a.html")); page.Look != "poster=m2&t=m1" {
+		t.Errorf("the page has the look %q", page.Look)
+	}
+	export("-dir", dir, "-name", "b", "-poster", "m3").mustMatch(t, statusOK)
+	showsOnly("b.svg", "Caption three")
+	export("-dir", dir, "-name", "c", "-view", "flow").mustMatch(t, statusOK)
+	showsOnly("c.svg", "Caption two")
+
+	export().mustMatch(t, statusOK, "the cluster at 400")
+	export("-t", "m3").mustMatch(t, statusOK, "the cluster at 500")
+	export("-poster", "m3").mustMatch(t, statusUsage, "-poster requires -format html")
+	for _, flag := range []string{"-poster", "-t"} {
+		export("-format", "html", flag, "m9").mustMatch(t, statusUsage, "marker")
+	}
+
+	writeFiles(t, dir, map[string]string{
+		"post.html": made.stdout, "wrong.html": `<parley-play src="/s/raft-leader-crash" poster="m99"></parley-play>`,
+	})
+	parley("", "check", "-posters", filepath.Join(dir, "posters"), filepath.Join(dir, "post.html")).mustMatch(t, statusOK)
+	if svg, err := os.ReadFile(filepath.Join(dir, "posters", "post-figure-a.svg")); !bytes.Contains(svg, []byte("the cluster at 400")) {
+		t.Errorf("parley check draws another moment: %.300s (error: %v)", svg, err)
+	}
+	parley("", "check", filepath.Join(dir, "wrong.html")).mustMatch(t, statusUsage, "marker")
 }
 
 // drawnDifferently returns the HTML of a single page as another release might write it. oldNew are further pairs to replace.

@@ -13,6 +13,7 @@ import (
 	"parley/internal/phrase"
 	"parley/server/picture/poster"
 	"parley/web/render/export/snippet"
+	"parley/web/render/picture/scene"
 )
 
 // Look holds the URL parameters that choose how a run is shown: those of a figure, and those of its picture.
@@ -75,8 +76,13 @@ func (l Look) WithScenarioView(run *Run) Look {
 func (l Look) PosterOptions(runEnd consensus.Time) poster.Options {
 	width, _ := strconv.Atoi(l.Width)
 	speed, _ := strconv.ParseFloat(l.Speed, 64)
+
+	moment, until := cmp.Or(l.Poster, l.T), l.Until
+	if l.Poster != "" && scene.HasFlow(l.View) { // it shows the messages up to that moment
+		moment, until = "", l.Poster
+	}
 	return poster.Options{
-		Moment: l.T, Until: l.Until, RunEnd: runEnd, Detail: l.Detail, Speed: speed,
+		Moment: moment, Until: until, RunEnd: runEnd, Detail: l.Detail, Speed: speed,
 		View: l.View, Theme: l.Theme, Lang: l.Lang, Width: width, Interactive: l.Mode == "play",
 	}
 }

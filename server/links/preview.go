@@ -38,7 +38,7 @@ var previews = func() map[string]previewVariant {
 // withPreview returns the look of a preview, without the parameters that do not affect it.
 func (l Look) withPreview(v previewVariant) Look {
 	l.previewSize, l.Theme, l.Lang = v.size, v.theme, v.lang
-	l.Width, l.Mode, l.Loop, l.Detail = "", "", "", ""
+	l.Width, l.Mode, l.Loop, l.Detail, l.Poster = "", "", "", "", ""
 	return l
 }
 

@@ -269,7 +269,7 @@ func (c *Checker) checkLink(ctx context.Context, link string, look links.Look) (
 	}
 	run := *cached
 	run.Look = look.WithLinkDefaults(address)
-	for _, moment := range []string{run.Look.T, run.Look.Until} {
+	for _, moment := range []string{run.Look.T, run.Look.Until, run.Look.Poster} {
 		if moment != "" {
 			if _, err := run.captionAt(ctx, moment); err != nil {
 				return nil, err

@@ -34,7 +34,7 @@ func CheckFigureName(name string) error {
 }
 
 // LookAttributes are the attributes that say how a figure shows its run.
-var LookAttributes = []string{"view", "t", "until", "mode", "speed", "loop", "theme", "lang", "detail"}
+var LookAttributes = []string{"view", "t", "until", "poster", "mode", "speed", "loop", "theme", "lang", "detail"}
 
 // Details are the levels of detail in a still of the message flow.
 var Details = []string{"messages", "rounds"}

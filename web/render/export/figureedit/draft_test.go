@@ -277,3 +277,25 @@ func TestTheExportCommandHasTheWholeFigure(t *testing.T) {
 		}
 	}
 }
+
+func TestThePosterHasAMomentOfItsOwn(t *testing.T) {
+	for _, views := range []string{"ring", "flow"} {
+		d := draftOf(t, "nodes 3\nat 1ms timeout n1\nat 10ms mark First.\nat 50ms mark Second.\nat 90ms mark Third.\n", 100*consensus.Millisecond)
+		d.SetLook(map[string]string{"view": views, "t": "m1", "poster": "m9"})
+		if strings.Contains(d.Look(), "poster") {
+			t.Errorf("%s: the look %s names a marker that does not exist", views, d.Look())
+		}
+
+		d.HandleCommand("poster-at", "50ms")
+		if svg := string(d.poster(640)); !strings.Contains(svg, "Second.") || strings.Contains(svg, "Third.") {
+			t.Errorf("%s: the poster does not show the second caption", views)
+		}
+		for got, want := range map[string]string{
+			d.ExportCommand(): "t=10ms&poster=50ms", d.Snippet(): `t="10ms" poster="50ms"`, d.Form(): `id="draft-poster-at"`,
+		} {
+			if !strings.Contains(got, want) {
+				t.Errorf("%s: there is no %s in %.300s", views, want, got)
+			}
+		}
+	}
+}

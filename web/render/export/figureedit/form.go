@@ -158,13 +158,14 @@ func (d *Draft) liveFigure() string {
 <button type="button" data-do="to" data-here>{draft.to-here}</button></div>`, "size", size)
 }
 
-// rangeSection returns the lists for the first and the last moment, and for the detail of the message flow.
+// rangeSection returns the lists for the first and the last moment, for that of the poster, and for the detail of the message flow.
 func (d *Draft) rangeSection() string {
 	from := []choice{{"", texts.Get("draft.first")}, {"0s", texts.Get("draft.beginning")}}
 	to := []choice{{"", texts.Get("draft.end")}}
+	posters := []choice{{"", texts.Get("draft.poster.auto")}}
 	for _, moment := range d.notableMoments() {
 		c := choice{scenario.FormatSpan(moment.At), wording.BriefTime(d.run, moment.At) + "  " + moment.Caption}
-		from, to = append(from, c), append(to, c)
+		from, to, posters = append(from, c), append(to, c), append(posters, c)
 	}
 
 	look := d.shownLook()
@@ -174,6 +175,9 @@ func (d *Draft) rangeSection() string {
 	}
 
 	html += dropDown("t", texts.Get("draft.from"), look.T, from) + dropDown("until", texts.Get("draft.to"), look.Until, to)
+	if d.pictureFormat == "" {
+		html += dropDown("poster-at", texts.Get("draft.poster.at"), look.Poster, posters)
+	}
 	if scene.HasFlow(d.look.View) && d.pictureFormat != "gif" {
 		details := []choice{{"", texts.Get("draft.detail.auto")}}
 		for _, detail := range scenario.Details {

@@ -39,6 +39,7 @@ func (d *Draft) SetLook(params map[string]string) {
 	d.look.View = d.unlessDefaultView(d.look.View)
 
 	d.look.T, d.look.Until = d.validMoment(d.look.T), d.validMoment(d.look.Until)
+	d.look.Poster = d.validMoment(d.look.Poster)
 	if from, until := d.rangeOf(d.look); from >= until {
 		d.look.T, d.look.Until = "", ""
 	}
