@@ -2,6 +2,8 @@ package e2e
 
 import (
 	"bytes"
+	"context"
+	"mime"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -9,7 +11,12 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
 
 	"parley/internal/stray"
 	"parley/internal/tier"
@@ -77,6 +84,63 @@ func TestExtendedFiguresFromDisk(t *testing.T) {
 	p.Wait(articleHeardCrash)
 }
 
+// An exported figure plays its preview while its program is held back, and the program continues from there.
+func TestExtendedExportedPreviews(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	dir := exportFigures(t)
+
+	// open goes to a page of a host that sends the start of each file at once, and the program only after release.
+	open := func(path string) (p *Page, release func()) {
+		released := make(chan struct{})
+		host := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			file, err := os.ReadFile(filepath.Join(dir, filepath.FromSlash(r.URL.Path)))
+			if err != nil {
+				w.WriteHeader(http.StatusNoContent) // the browser asks for an icon
+				return
+			}
+			w.Header().Set("Content-Type", mime.TypeByExtension(filepath.Ext(r.URL.Path)))
+			if program := bytes.Index(file, []byte("self.parleyPrograms = ")); program >= 0 {
+				_, _ = w.Write(file[:program])
+				_ = http.NewResponseController(w).Flush()
+				file = file[program:]
+				<-released
+			}
+			_, _ = w.Write(file)
+		}))
+		release = sync.OnceFunc(func() { close(released) })
+		p = New(t, &Server{URL: host.URL})
+		t.Cleanup(func() {
+			release()
+			host.Close()
+		})
+
+		p.do("open "+path, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error { // Go would wait for the program
+			_, err := cdp.Call(ctx, tab, page.Navigate, page.NavigateParams{URL: host.URL + path})
+			return err
+		}))
+		return p, release
+	}
+
+	for _, path := range []string{"/raft-leader-crash.html", "/figures/raft-leader-crash.html?t=m3"} {
+		p, release := open(path)
+		p.WaitText(".caption", crashCaption)
+		if strings.Contains(path, "?t=") { // a link rests at its moment
+			Eval[bool](p, `(document.querySelector("#play").click(), true)`) // Click would wait for the program
+		}
+		p.Wait(`!parley.previewPosition.playing && !document.querySelector(".caption").textContent.startsWith(` + quote(crashCaption) + `)`)
+		caption := p.Text(".caption")
+		release()
+		p.WaitFor("html[data-ready]")
+		p.WaitText("#caption", caption)
+	}
+
+	p, _ := open("/article.html")
+	p.Wait(`document.querySelector("#crash")?.shadowRoot`)
+	Eval[bool](p, `(document.querySelector("#crash").press(), true)`)
+	p.Wait(heard("crash", "marker") + `.length > 0 && document.querySelector("#crash").frame.className === "on"`)
+}
+
 func TestExtendedALinkWinsOverAFiguresLoop(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
@@ -125,7 +189,7 @@ func TestExtendedFigureWithoutItsProgram(t *testing.T) {
 		}{
 			{func() error { return os.Remove(programs[0]) }, "zh", "本页的一个文件缺失或已损坏"},
 			{func() error { return write(whole[:len(whole)/2]) }, "en", "a file of this page is missing or damaged"},
-			{func() error { return write(whole[:bytes.LastIndex(whole, []byte("();"))]) }, "en", "missing or damaged"}, // between statements
+			{func() error { return write(whole[:bytes.LastIndex(whole, []byte("}"))]) }, "en", "missing or damaged"},
 		} {
 			if err := c.damage(); err != nil {
 				t.Fatal(err)

@@ -253,6 +253,20 @@ func TestTitlesOfFilesAreTranslated(t *testing.T) {
 	}
 }
 
+func TestAnExportedFigureHasThePreviewsOfItsLook(t *testing.T) {
+	run, _ := FindScenario("raft-leader-crash")
+	site := func(string) ([]byte, error) { return []byte(testEmbed), nil }
+	for look, want := range map[snippet.Look]int{{Poster: "m4"}: 8, {Theme: "dark", Lang: "en"}: 2, {View: "logs"}: 0} {
+		f, err := Figure(t.Context(), site, run, Look{Look: look}, "", poster.ServerBudget)
+		if err != nil || len(f.OwnFiles) != want {
+			t.Errorf("%+v: got %d previews, want %d (error: %v)", look, len(f.OwnFiles), want, err)
+		}
+		if svg := string(f.OwnFiles["/preview.figure-dark-en.svg"]); want > 0 && !strings.Contains(svg, run.Script.Markers[0].Caption[:10]) {
+			t.Errorf("%+v: the preview lacks the first caption: %.300s", look, svg)
+		}
+	}
+}
+
 func TestARunThatIsTooLargeGetsAPictureOfItsTitle(t *testing.T) {
 	rec := recorded(t, "title Seventeen\nnodes 17\nfor 1ms\n")
 	run, _ := Read(rec.Text())

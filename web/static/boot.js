@@ -32,7 +32,8 @@ import {showPicture} from "./boot/picture.js";
 import {showPreview} from "./boot/preview.js";
 import {compile, rehearse, run} from "./boot/program.js";
 import {fail, showFailure, showProgress} from "./boot/progress.js";
-import {language, loadTexts, parsed, sentences} from "./boot/texts.js";
+import {language, loadTexts, sentences} from "./boot/texts.js";
+import {parsed} from "./shared/parsed.js";
 import {keepRoomAlive} from "./shared/localroom.js";
 import {loadScript} from "./shared/script.js";
 import {stored} from "./shared/storage.js";
@@ -87,6 +88,10 @@ async function load(texts) {
     if (isFirstRun || linked) {
         (linked ? showPreview() : showPicture()).catch(() => {}); // the page can do without
     }
+    if (self.parleyFiles && !(await self.parleyIsComplete)) {
+        fail("damaged", "the script with the programs of this exported page is missing or damaged");
+        return;
+    }
     const lesson = loadLesson().then((lesson) => (window.parley.lesson = lesson));
     const touched = firstTouch();
     const compiled = compile();
@@ -126,8 +131,6 @@ if (figure?.alone) {
     // embedded.js says why the figure cannot run.
 } else if (!hasInterfaces || (needsLayout && !hasLayout)) {
     fail("old", "roundRect, DecompressionStream, dvh or container queries are missing");
-} else if (figure?.lacksFiles) {
-    fail("damaged", "the script that exported figures share is missing or damaged");
 } else if (typeof WebAssembly !== "object" || !WebAssembly.instantiateStreaming) {
     fail("no-wasm", "WebAssembly.instantiateStreaming is missing");
 } else {

@@ -37,7 +37,7 @@ type Figure struct {
 
 	Narrow, Wide Picture // shown until the reader starts the figure: Narrow on phones, Wide on larger screens
 
-	OwnFiles map[string][]byte // files that only this figure fetches, such as a lesson, by their paths on the site
+	OwnFiles map[string][]byte // files that only this figure fetches, such as a lesson or previews, by their paths on the site
 }
 
 // Picture is a picture of a whole figure.
@@ -71,6 +71,13 @@ var unusedAsset = regexp.MustCompile(
 const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data: %s; " +
 	"worker-src blob:; style-src 'unsafe-inline' blob:; img-src data:"
 
+// A single file has its programs just before lastElement, which shows that the file is whole. The rest of the page is there
+// long before they are, so startEarly lets its scripts begin.
+const (
+	lastElement = "<noscript"
+	startEarly  = `<script>document.dispatchEvent(new Event("DOMContentLoaded"))</script>` + "\n"
+)
+
 // SingleFile returns the page as one file. The file begins with a comment that holds the HTML to paste into an article.
 // That HTML refers to the file as fileName.
 func (f *Figure) SingleFile(fileName string) ([]byte, error) {
@@ -89,21 +96,22 @@ func (f *Figure) SplitAtPrograms(fileName string) (before, after []byte, err err
 		return nil, nil, err
 	}
 	head, rest, err := f.splitAtScripts("")
+	body, ending, _ := strings.CutLast(rest, lastElement)
 	advice := "<!-- To show this figure in an article, put this file next to the article and paste the next line into it.\n" +
 		f.embedHTML(fileName) + "\n-->\n"
 	notice := "<!--\n" + strings.ReplaceAll(string(licenses), "-->", "-- >") + "-->\n"
-	return []byte(head + advice + "<script>"), []byte("</script>\n" + rest + notice), err
+	return []byte(head + advice + body + startEarly + "<script>"), []byte("</script>\n" + lastElement + ending + notice), err
 }
 
 // WithSharedScript returns the page, and the name and content of a script that has to be in the same folder. All pages
-// share that script.
+// share that script, and show their previews while it loads.
 func (f *Figure) WithSharedScript() (page []byte, name string, shared []byte, err error) {
 	if shared, err = Programs(f.ReadSiteFile); err != nil {
 		return nil, "", nil, err
 	}
 	name = SharedScriptName(shared)
 	head, rest, err := f.splitAtScripts("'self' file:")
-	return []byte(head + `<script src="` + name + `"></script>` + "\n" + rest), name, shared, err
+	return []byte(head + `<script async src="` + name + `"></script>` + "\n" + rest), name, shared, err
 }
 
 // SharedScriptName returns the name that [Figure.WithSharedScript] gives a script. It holds a hash of the script, which
@@ -156,8 +164,8 @@ func Programs(readSiteFile ReadFileFunc) ([]byte, error) {
 		todo = append(todo, assetReference.FindAllString(string(file.script), -1)...)
 	}
 
-	// The script is one block, so none of it runs if it is cut short. The page notices that parleyFiles is missing.
-	return encodeFiles("{self.parleyFiles = ", files, ";\n"+escapeScript(serveScript)+"}"), nil
+	// The script is one statement, so none of it runs if it is cut short. serve.js notices that.
+	return encodeFiles("self.parleyPrograms = ", files, ""), nil
 }
 
 // readAsset reads the file at an address of the site, such as /assets/app.js, in the form in which a page embeds it.
@@ -256,14 +264,13 @@ func (f *Figure) splitAtScripts(scriptSources string) (head, rest string, err er
 	}
 	policy := fmt.Sprintf(securityPolicy, scriptSources)
 	head = before + charset + "\n" + `<meta http-equiv="Content-Security-Policy" content="` + policy + `">` + "\n"
-	if len(f.OwnFiles) > 0 {
-		files := map[string]siteFile{}
-		for name, content := range f.OwnFiles {
-			files[name] = siteFile{gzipped: compress(content)}
-		}
-		after = string(encodeFiles("<script>Object.assign(self.parleyFiles, ", files, ");</script>")) + after
+
+	files := map[string]siteFile{}
+	for name, content := range f.OwnFiles {
+		files[name] = siteFile{gzipped: compress(content)}
 	}
-	return head, base + after, nil
+	ownScript := encodeFiles("<script>self.parleyFiles = ", files, "</script>\n<script>"+escapeScript(serveScript)+"</script>")
+	return head, base + string(ownScript) + after, nil
 }
 
 // escapeScript returns a script in a form that is safe inside a script element.

@@ -28,7 +28,7 @@ func site() fstest.MapFS {
 func figure(home string) *Figure {
 	page := []byte(`<head><meta charset="utf-8">
 <link rel="icon" href="` + asset("icon", "svg") + `" type="image/svg+xml"><link rel="stylesheet" href="` + asset("page", "css") + `">
-<script src="` + asset("boot", "js") + `"></script></head><a id="open" href="/#1">Open</a><img id="still" src="/poster.svg">`)
+<script src="` + asset("boot", "js") + `"></script></head><a id="open" href="/#1">Open</a><img id="still" src="/poster.svg"><noscript></noscript>`)
 	files := site()
 	files["embed.html"] = &fstest.MapFile{Data: page}
 	return &Figure{ReadSiteFile: files.ReadFile, Placeholder: []byte("<svg>picture</svg>"), HomeURL: home, Page: page}
@@ -66,7 +66,7 @@ func TestFolder(t *testing.T) {
 	if _, again, _, err := other.WithSharedScript(); err != nil || again != name {
 		t.Errorf("the figures need %s and %s: %v", name, again, err)
 	}
-	if !strings.Contains(string(page), `<script src="`+name+`">`) || !strings.Contains(string(files), asset("app", "wasm")) {
+	if !strings.Contains(string(page), `<script async src="`+name+`">`) || !strings.Contains(string(files), asset("app", "wasm")) {
 		t.Errorf("the page does not load %s, or the engine is not in it", name)
 	}
 	if !strings.Contains(string(page), `<a id="open" hidden `) || strings.Contains(string(page), "<base") {

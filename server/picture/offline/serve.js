@@ -3,17 +3,25 @@
 // workers, and importScripts in workers.
 //
 // parleyFiles holds the files by their paths: scripts as text, all others compressed with gzip, in
-// Base64.
+// Base64. At first it has only the page's own files. The others, parleyPrograms, take long to arrive. The promise
+// parleyIsComplete then says whether they did; only scripts and workers have to wait for it.
 // biome-ignore lint/suspicious/noRedundantUseStrict: this is a classic script, not a module
 "use strict";
 
 (function serve() {
-    self.parleyFiles ??= {};
     const files = self.parleyFiles;
     const types = {wasm: "application/wasm", js: "text/javascript", css: "text/css"};
 
-    self.fetch = async (path) => {
+    async function has(path) {
         if (!Object.hasOwn(files, path)) {
+            await self.parleyIsComplete;
+        }
+        return Object.hasOwn(files, path);
+    }
+
+    self.fetch = async (address) => {
+        const [path] = address.split("?");
+        if (!(await has(path))) {
             throw new TypeError(`${path} is not in this file`);
         }
         const bytes = Uint8Array.from(atob(files[path]), (c) => c.charCodeAt(0));
@@ -28,6 +36,12 @@
         return;
     }
 
+    // The page has loaded once the script with the programs has run or failed.
+    self.parleyIsComplete = new Promise((resolve) => addEventListener("load", resolve)).then(() => {
+        Object.assign(files, self.parleyPrograms);
+        return Boolean(self.parleyPrograms);
+    });
+
     const blobURL = (text) => URL.createObjectURL(new Blob([text], {type: types.js}));
     const src = Object.getOwnPropertyDescriptor(HTMLScriptElement.prototype, "src");
     Object.defineProperty(HTMLScriptElement.prototype, "src", {
@@ -41,10 +55,7 @@
     Object.defineProperty(HTMLLinkElement.prototype, "href", {
         ...href,
         async set(path) {
-            href.set.call(
-                this,
-                Object.hasOwn(files, path) ? URL.createObjectURL(await (await fetch(path)).blob()) : path,
-            );
+            href.set.call(this, (await has(path)) ? URL.createObjectURL(await (await fetch(path)).blob()) : path);
         },
     });
 

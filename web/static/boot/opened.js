@@ -21,17 +21,17 @@ export const resumesLesson =
 export const isFirstRun = !figure && !isAbout && location.hash.length < 2 && !storedRun("script");
 
 // linked is the run of a short link or a scenario, which the site can draw: its path, such as "s/raft-pre-vote", and the
-// parameters of its picture. It is undefined for any other run.
+// parameters of its picture. An exported figure has its pictures with it. It is undefined for any other run.
 export const linked = findLinked();
 
 function findLinked() {
     const fragment = new URLSearchParams(figure ? figure.code : location.hash.slice(1));
-    const name = /^[\w-]+$/.exec(fragment.get("s") ?? "");
+    const name = !self.parleyFiles && /^[\w-]+$/.exec(fragment.get("s") ?? "");
     const path = name
         ? `s/${name}`
         : (figure || !location.hash) && document.querySelector("meta[name=parley-preview]")?.content;
     const resumes = !figure && storedRun("address")?.startsWith(location.hash.slice(1) || about?.content); // at another moment
-    if (!path || resumes || lesson || isInRoom() || self.parleyFiles || fragment.has("show")) {
+    if (!path || resumes || lesson || isInRoom() || fragment.has("show")) {
         return;
     }
     const search = new URLSearchParams(location.search);

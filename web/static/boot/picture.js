@@ -2,7 +2,8 @@
 import {steering} from "./buttons.js";
 import {programListens} from "./engines.js";
 import {figure, isStatic} from "./opened.js";
-import {language, parsed, sentences} from "./texts.js";
+import {language, sentences} from "./texts.js";
+import {parsed} from "../shared/parsed.js";
 import {fetchAsset} from "../shared/download.js";
 
 const prefers = (query) => matchMedia(query).matches;

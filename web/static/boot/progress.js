@@ -1,6 +1,7 @@
 // The progress bar, and the sentence that takes its place when something fails. The bar counts unpacked bytes, because
 // the network does not tell the others.
-import {parsed, sentences} from "./texts.js";
+import {sentences} from "./texts.js";
+import {parsed} from "../shared/parsed.js";
 
 const root = document.documentElement;
 let loaded = 0; // bytes of the program

@@ -3,6 +3,7 @@ import {preferredLanguage} from "../shared/language.js";
 import {textsWithoutFiles} from "./damaged.js";
 import {figure, isAbout} from "./opened.js";
 import {fetchAsset} from "../shared/download.js";
+import {parsed} from "../shared/parsed.js";
 
 const root = document.documentElement;
 export const language = preferredLanguage(Object.keys(site.texts), figure?.options.lang) || "en";
@@ -28,23 +29,18 @@ export const sentences = {
     "boot.stopped": "The page has crashed. Your run is saved and will be restored when you restart.",
 };
 
-// parsed is fulfilled when the whole page is there.
-export const parsed = new Promise((resolve) => {
-    if (document.readyState === "loading") {
-        document.addEventListener("DOMContentLoaded", resolve, {once: true});
-    } else {
-        resolve();
-    }
-});
-
 // loadTexts loads the file with the texts, translates the page with them, and returns it.
 export async function loadTexts() {
     try {
-        if (figure?.lacksFiles) {
+        if (self.parleyFiles) {
             Object.assign(sentences, textsWithoutFiles.en, textsWithoutFiles[language]);
             await parsed;
             translateElements();
-            return "";
+            document.getElementById("boot-text").textContent = sentences["boot.waiting"];
+            root.dataset.silent = "no";
+            if (!(await self.parleyIsComplete)) {
+                return "";
+            }
         }
         const response = await fetchAsset(site.texts[language]);
         if (!response.ok) {
