@@ -20,6 +20,8 @@ type authorRun struct {
 	start *playback.NamedMoment // nil: the figure begins at playback.FigureStart
 	stop  *playback.NamedMoment // where playing stops; may be nil
 	rest  *playback.NamedMoment // where it opens paused instead, because the article or a link has asked for it; may be nil
+
+	isLedByArticle bool // rest is the article's, which the preview knows nothing of
 }
 
 // newAuthorRun describes the run that is shown. articleStart is the moment that the article has asked for, or "".
@@ -33,6 +35,8 @@ func (f *Figure) newAuthorRun(articleStart string) *authorRun {
 		start:  f.parseMoment(f.Look.T),
 		stop:   f.parseMoment(f.Look.Until),
 		rest:   f.parseMoment(cmp.Or(articleStart, f.RestsAt)),
+
+		isLedByArticle: articleStart != "",
 	}
 	if a.origin == nil {
 		return a

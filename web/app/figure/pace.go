@@ -209,7 +209,7 @@ func (p *pacer) Toggle() {
 // ContinueFrom takes the figure to the moment of its preview, unless the article has asked for another one. The caption
 // that the reader is reading stays.
 func (f *Figure) ContinueFrom(t consensus.Time, playing bool) {
-	if f.author == nil || f.author.rest != nil || f.isSeeking() {
+	if f.author == nil || f.author.isLedByArticle || f.isSeeking() {
 		return
 	}
 
