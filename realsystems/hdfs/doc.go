@@ -7,9 +7,8 @@
 //
 // [parley/realsystems/harness] says how to run and record them.
 //
-// The live test needs Linux with user namespaces, iproute2, nftables, JDK 17, and Hadoop's class path in PARLEY_HADOOP. Without
-// one, make test-real has Maven download what pom.xml lists. This Hadoop does not start on Java 25, which no longer
-// supports a call that it makes to find its user, so put a JDK 17 first on the PATH.
+// The live test needs Linux with user namespaces, iproute2, nftables, a JDK, and Hadoop's class path in PARLEY_HADOOP. Without
+// one, make test-real has Maven download what pom.xml lists.
 //
 // The test triggers failovers and rolls itself, and runs neither ZooKeeper nor DataNodes. It turns off what the engine
 // leaves out: JournalNodeSyncer, in-progress tailing and checkpoints. See testdata/java/hdfs-site.xml. It does not cover

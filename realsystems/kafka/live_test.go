@@ -73,7 +73,7 @@ const (
 	clusterID = "ParleyParleyParleyParg"
 
 	configFile    = "server.properties"
-	bootstrapFile = "data/bootstrap.checkpoint"
+	bootstrapFile = "data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"
 	topicLog      = "data/" + topic + "-0/00000000000000000000.log"
 	metadataLog   = "data/__cluster_metadata-0/00000000000000000000.log"
 )
@@ -143,9 +143,9 @@ var booting = make(chan struct{}, 3)
 func (c *liveCluster) boot(bootstrap string) {
 	booting <- struct{}{}
 	defer func() { <-booting }()
+	c.WriteFile(controller, bootstrapFile, bootstrap)
 	for id := controller; id <= lastBroker; id++ {
 		c.configure(id)
-		c.WriteFile(id, bootstrapFile, bootstrap)
 		c.WriteFile(id, "data/meta.properties", fmt.Sprintf("version=1\nnode.id=%d\ncluster.id=%s\n", id, clusterID))
 		c.start(id)
 	}

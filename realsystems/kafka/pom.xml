@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>parley</groupId>
   <artifactId>real-kafka</artifactId>
-  <version>4.1.2</version>
+  <version>4.4.0</version>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -1,5 +1,5 @@
 // Package hdfs implements the quorum journal with which HDFS keeps its metadata available. It follows the source of Apache
-// Hadoop 3.4.2, and the tests in realsystems/hdfs compare it with that release.
+// Hadoop 3.5.0, and the tests in realsystems/hdfs compare it with that release.
 //
 // N1 stands for ZooKeeper, whose lock decides which of the NameNodes N2 and N3 should be active. Safety does not depend on
 // that lock: both may be active at once. All other nodes are JournalNodes, which store the edit log and fence the older writer:

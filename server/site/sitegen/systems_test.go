@@ -81,7 +81,7 @@ func TestSystemsPage(t *testing.T) {
 		{"learn/systems.html", "rabbitmq", "Playground: plain Raft", `src="/learn/systems.rabbitmq.svg"`, `href="/#s=raft-queue-same-faults"`, "x-queue-type", `href="https://www.rabbitmq.com/`},
 		{"learn/systems.html", "kafka", "Playground: Kafka", "compared with Kafka 4.1.2", `href="/#s=kafka-minimum-one"`},
 		{"learn/systems.html", "memcached", "no protocol between servers"},
-		{"learn/zh/systems.html", "hdfs", "日志段", "流水线", "Hadoop 3.4.2"},
+		{"learn/zh/systems.html", "hdfs", "日志段", "流水线", "Hadoop 3.5.0"},
 	} {
 		section := between(string(site[c[0]]), `id="`+c[1]+`"`, "</section>")
 		for _, want := range c[2:] {
