@@ -129,13 +129,18 @@ func TestExtendedExportedPreviews(t *testing.T) {
 			Eval[bool](p, `(document.querySelector("#play").click(), true)`) // Click would wait for the program
 		}
 		p.Wait(`!parley.previewPosition.playing && !document.querySelector(".caption").textContent.startsWith(` + quote(crashCaption) + `)`)
+		p.Wait(`[...document.querySelectorAll(".live animate[attributeName=visibility]")]` + // or all frames show at once
+			`.some((a) => getComputedStyle(a.parentNode).visibility === "hidden")`)
 		caption := p.Text(".caption")
 		release()
 		p.WaitFor("html[data-ready]")
 		p.WaitText("#caption", caption)
 	}
 
-	p, _ := open("/article.html")
+	p, _ := open("/raft-leader-crash.html?t=m5") // the caption has a bold name
+	p.Wait(`document.querySelector("#rest.shown")?.naturalWidth > 0`)
+
+	p, _ = open("/article.html")
 	p.Wait(`document.querySelector("#crash")?.shadowRoot`)
 	Eval[bool](p, `(document.querySelector("#crash").press(), true)`)
 	p.Wait(heard("crash", "marker") + `.length > 0 && document.querySelector("#crash").frame.className === "on"`)

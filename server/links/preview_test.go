@@ -23,6 +23,7 @@ type preview struct {
 	Pace        [][2]float64
 	Captions    [][2]any
 	Stills      map[string][][2]any
+	Rests       [][2]any
 	Ending      []any
 	isAnimated  bool
 }
@@ -111,6 +112,35 @@ func TestAPreviewHasStillsOfTheOtherViews(t *testing.T) {
 				t.Errorf("%s: the stills of %s do not follow the run: %.80v", address, id, stills)
 			}
 		}
+	}
+}
+
+func TestAPreviewPointsAtBoldNames(t *testing.T) {
+	run, _ := FindScenario("raft-leader-crash")
+	run.Script.Markers = []scenario.Marker{
+		{At: 300e6, Caption: "**N1** starts."}, {At: 310e6, Caption: "N2 is **not** bold."}, {At: 320e6, Caption: "**N2** is."},
+	}
+	rests := func(look Look, variant string) (moments []any) {
+		svg, _ := drawPoster(t.Context(), run, look.withPreview(previews[variant]))
+		for _, rest := range parsePreview(t, string(svg)).Rests {
+			if !strings.Contains(rest[1].(string), "N3") {
+				t.Errorf("%s has no cluster at %v ms", variant, rest[0])
+			}
+			moments = append(moments, rest[0])
+		}
+		return moments
+	}
+
+	var look Look
+	look.Until = "m3"
+	for _, variant := range []string{"figure-light-en.svg", "wide-light-en.svg"} {
+		if got := rests(look, variant); !slices.Equal(got, []any{300., 320.}) {
+			t.Errorf("%s points at %v ms", variant, got)
+		}
+	}
+	look.T = "305ms"
+	if got := rests(look, "wide-light-en.svg"); got != nil {
+		t.Errorf("the playground points at %v ms", got)
 	}
 }
 

@@ -81,6 +81,7 @@ type previewMetadata struct {
 	Style     [][2]string  `json:"style,omitempty"` // its [scene.Figure.Style]
 
 	Ending []any               `json:"ending,omitempty"` // what a link shows until it is replayed: virtual milliseconds and SVG
+	Rests  [][2]any            `json:"rests,omitempty"`  // the cluster at the captions that point at nodes: the same
 	Stills map[string][][2]any `json:"stills"`           // of the other views, by the ID of their element: virtual milliseconds and SVG
 }
 
@@ -149,6 +150,9 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 		p.moments = append(p.moments, linked.Cursor)
 	}
 	p.addStills(ctx, layout)
+	if p.isAnimated() && (size.IsFigure || isWalkthrough) {
+		p.addRests(ctx, part, s)
+	}
 	encoded, _ := json.Marshal(p.meta) // strings and finite numbers always encode
 	p.document.Metadata = string(encoded)
 	if svg, ok := p.animate(ctx, s); ok {
@@ -256,6 +260,19 @@ func (p *preview) addStills(ctx context.Context, layout previewLayout) {
 			})
 		}
 	}
+}
+
+// addRests draws the cluster at the captions that point at nodes, which the animation cannot do.
+func (p *preview) addRests(ctx context.Context, part string, s view.Scene) {
+	pointing := func(at view.Cursor) view.Scene {
+		s.Cursor, s.Frontier = at, at.T
+		return scene.Emphasized(s, p.markers)
+	}
+	moments := slices.DeleteFunc(slices.Clone(p.moments), func(at view.Cursor) bool { return pointing(at).Emphasis.Strength == 0 })
+
+	p.meta.Rests = p.run.drawStills(ctx, moments, false, func(still view.Scene) []byte {
+		return scene.SVG(part, pointing(still.Cursor), p.size.W, p.size.H, p.document)
+	})
 }
 
 // animate draws the animation. It returns false if there is none, or if it fails or exceeds a budget.
