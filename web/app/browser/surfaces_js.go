@@ -187,6 +187,9 @@ func (b *browser) paintScrubber() {
 	for _, side := range p.Player.Sides[1:] {
 		scrubber.OtherRuns = append(scrubber.OtherRuns, &side.Run)
 	}
-	scrubber.Markers, scrubber.End, scrubber.FigureEnd = p.Player.Markers, p.ScriptEnd(), p.Player.Stops.FigureEnd
+	scrubber.Markers, scrubber.End = p.Player.Markers, p.ScriptEnd()
+	if f := p.Figure(); f != nil {
+		scrubber.FigureEnd = f.End()
+	}
 	scrubber.Paint(p.Scene(p.Player.Sides[0]))
 }

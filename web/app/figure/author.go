@@ -78,6 +78,14 @@ func (f *Figure) computeWholeRun() {
 	}
 }
 
+// End returns the moment at which the author's run stops, or 0. A time is known before the run has been computed that far.
+func (f *Figure) End() consensus.Time {
+	if a := f.author; a != nil && a.stop != nil && a.stop.Event < 0 && !f.isEdited() {
+		return a.stop.T
+	}
+	return f.player.Stops.FigureEnd
+}
+
 // updateStop tells the player where the author's run stops, once it has been computed that far.
 func (f *Figure) updateStop() {
 	f.player.Stops.FigureEnd = 0

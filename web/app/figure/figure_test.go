@@ -565,6 +565,12 @@ func TestAFigureStopsBeyondItsAuthorsRun(t *testing.T) {
 	pagetest.Expect(t, "the end", f.Player.T(), 3*second)
 }
 
+func TestAFigureKnowsItsEndBeforeItIsComputed(t *testing.T) {
+	f := pagetest.FrameOf(t, pagetest.LeaderCrash, snippet.Look{Until: "600s"})
+	pagetest.Expect(t, "the player's stop", f.Player.Stops.FigureEnd, 0)
+	pagetest.Expect(t, "the end", f.Figure().End(), 600*second)
+}
+
 func TestAFigureIsSentBeyondTheEndOfItsRun(t *testing.T) {
 	f := pagetest.FrameOf(t, "nodes 1\nclients 0\nat 1ms crash n1\n", snippet.Look{})
 	last := f.Side().Run.Len() - 1
