@@ -286,6 +286,10 @@ func TestThePosterHasAMomentOfItsOwn(t *testing.T) {
 			t.Errorf("%s: the look %s names a marker that does not exist", views, d.Look())
 		}
 
+		if _, list, _ := strings.Cut(d.Form(), `id="draft-poster-at"`); !strings.Contains(list, `<option value="50ms">`) {
+			t.Errorf("%s: the second caption is not offered for the poster", views)
+		}
+
 		d.HandleCommand("poster-at", "50ms")
 		if svg := string(d.poster(640)); !strings.Contains(svg, "Second.") || strings.Contains(svg, "Third.") {
 			t.Errorf("%s: the poster does not show the second caption", views)

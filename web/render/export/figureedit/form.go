@@ -162,11 +162,8 @@ func (d *Draft) liveFigure() string {
 func (d *Draft) rangeSection() string {
 	from := []choice{{"", texts.Get("draft.first")}, {"0s", texts.Get("draft.beginning")}}
 	to := []choice{{"", texts.Get("draft.end")}}
-	posters := []choice{{"", texts.Get("draft.poster.auto")}}
-	for _, moment := range d.notableMoments() {
-		c := choice{scenario.FormatSpan(moment.At), wording.BriefTime(d.run, moment.At) + "  " + moment.Caption}
-		from, to, posters = append(from, c), append(to, c), append(posters, c)
-	}
+	moments := d.notableMoments()
+	from, to = append(from, d.momentChoices(moments)...), append(to, d.momentChoices(moments)...)
 
 	look := d.shownLook()
 	html := fillHTML(`<section><h3>{draft.where}</h3>`)
@@ -176,7 +173,7 @@ func (d *Draft) rangeSection() string {
 
 	html += dropDown("t", texts.Get("draft.from"), look.T, from) + dropDown("until", texts.Get("draft.to"), look.Until, to)
 	if d.pictureFormat == "" {
-		html += dropDown("poster-at", texts.Get("draft.poster.at"), look.Poster, posters)
+		html += dropDown("poster-at", texts.Get("draft.poster.at"), look.Poster, d.posterChoices(moments))
 	}
 	if scene.HasFlow(d.look.View) && d.pictureFormat != "gif" {
 		details := []choice{{"", texts.Get("draft.detail.auto")}}
@@ -189,6 +186,19 @@ func (d *Draft) rangeSection() string {
 		}
 	}
 	return html + `</section>`
+}
+
+// posterChoices lists the captions, and then the notable moments that have none.
+func (d *Draft) posterChoices(notable []scenario.Marker) []choice {
+	uncaptioned := slices.DeleteFunc(slices.Clone(notable), func(m scenario.Marker) bool { return d.hasCaptionAt(m.At) })
+	return slices.Concat([]choice{{"", texts.Get("draft.poster.auto")}}, d.momentChoices(d.captions), d.momentChoices(uncaptioned))
+}
+
+func (d *Draft) momentChoices(moments []scenario.Marker) (choices []choice) {
+	for _, m := range moments {
+		choices = append(choices, choice{scenario.FormatSpan(m.At), wording.BriefTime(d.run, m.At) + "  " + texts.Plain(m.Caption)})
+	}
+	return choices
 }
 
 // titleField returns the field for the title.
