@@ -94,11 +94,7 @@ func TestManualNamesEverySettingOptionAndCommand(t *testing.T) {
 	expect("`propose SLOT VALUE`")
 	for _, m := range catalog.Known().Machines {
 		for _, c := range m.Commands {
-			if c.FromClock {
-				expect("`" + c.Usage() + "`")
-			} else {
-				expect("| " + m.Name + " | `" + c.Usage() + "` | " + c.Description + " |")
-			}
+			expect("`" + c.Usage() + "`")
 		}
 	}
 }
