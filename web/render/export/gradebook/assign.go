@@ -46,7 +46,7 @@ func Assign(title string, kinds []problem.Kind, count int, seed uint64, own ...p
 		set.Problems = own
 		return set, nil
 	case count < len(kinds):
-		return set, phrase.Errorf("Choose from {1} to {2} problems, so that each kind appears.", len(kinds), homework.ProblemsMax)
+		return set, phrase.Errorf("Each kind needs a problem. Untick some kinds, or choose at least {1} problems.", len(kinds))
 	}
 
 	seen := map[string]bool{}

@@ -23,6 +23,13 @@ func TestAssign(t *testing.T) {
 	}
 }
 
+func TestTooFewProblemsForTheKindsNamesBothRemedies(t *testing.T) {
+	_, err := Assign("", []problem.Kind{problem.Election, problem.Loss, problem.Read}, 2, 1)
+	if want := "Each kind needs a problem. Untick some kinds, or choose at least 3 problems."; err == nil || err.Error() != want {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}
+
 func TestAssignOwnProblems(t *testing.T) {
 	own, reads := election("1 12 1"), []problem.Kind{problem.Read}
 	for _, c := range []struct {

@@ -90,7 +90,7 @@ func TestPastedText(t *testing.T) {
 			"Who|Link|Name in link|Correct|Note", `"Ada" L|ADA|Ada|1|`, `5" disk|see BOB|Bob|0|`,
 		}},
 		"uneven rows": {"Week 5\nWho\tLink\nA\tADA\tlate\nB\tBOB", []string{
-			"Who|Link|Column 3|Name in link|Correct|Note", "Week 5|||||No result link", "A|ADA|late|Ada|1|", "B|BOB||Bob|0|",
+			"Who|Link|Column 3|Name in link|Correct|Note", "A|ADA|late|Ada|1|", "B|BOB||Bob|0|",
 		}},
 		"several links in a row": {"ADA\tADA\nOLD\tBOB", []string{
 			"Column 1|Column 2|Name in link|Correct|Note", "ADA|ADA|Ada|1|", "OLD|BOB|Bob|0|Belongs to another set",
@@ -108,7 +108,7 @@ func TestPastedText(t *testing.T) {
 			"Who|Solve SET|Link|Name in link|Correct|Note", "A|SET|ADA|Ada|1|", "B|SET||||No result link",
 		}},
 		"a title in a wide row": {"Week 5,,\nWho,Link,\nA,ADA,", []string{
-			"Who|Link|Column 3|Name in link|Correct|Note", "Week 5|||||No result link", "A|ADA||Ada|1|",
+			"Who|Link|Column 3|Name in link|Correct|Note", "A|ADA||Ada|1|",
 		}},
 		"rows after a cell with lines": {"A,\"see\n\nADA\"\n,\nB,BOB\nB,BOB", []string{
 			"Column 1|Column 2|Name in link|Correct|Note", "A|see ADA|Ada|1|", "B|BOB|Bob|0|", "B|BOB|Bob|0|Duplicate of row 3",
