@@ -241,9 +241,11 @@ func (p *Practice) Advance() {
 	}
 }
 
-// OffersNone reports whether the card's second button is the answer "None of them". Only homework needs it, because a
-// generated problem always has something to select.
-func (p *Practice) OffersNone() bool { return p.Homework != nil && p.MayBeEmpty() && !p.IsLoading() }
+// OffersNone reports whether the card's second button is the answer "None of them". Only the problems of a homework's
+// link need it, because a generated problem always has something to select.
+func (p *Practice) OffersNone() bool {
+	return p.Homework != nil && !p.IsExtra && p.MayBeEmpty() && !p.IsLoading()
+}
 
 // Alternative returns the label and the action of the card's second button. The label is "" if there is no such button.
 func (p *Practice) Alternative() (label string, do func()) {

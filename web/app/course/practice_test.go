@@ -70,6 +70,23 @@ func TestPracticeExplainsEveryKind(t *testing.T) {
 	}
 }
 
+func TestEveryExtraProblemOffersToMoveOn(t *testing.T) {
+	for i, info := range lesson.ProblemKinds {
+		easiest := problem.Case{Kind: problem.Kind(i), Level: 1}
+		p, _ := openSet(t, pagetest.Storage{}, practice.Generate(easiest, 1)[0])
+		for range 8 {
+			answerProblem(p, false)
+			p.Press("card-on")
+			pagetest.Expect(t, info.Name+": the second button", p.Screen().Card.BackLabel, "Move on")
+			if pr := p.Course.Practice(); !pr.Current.Problem.IsAnswered(pr.Current.Solution.Right) {
+				t.Fatalf("%s needs the answer \"None of them\"", pr.Current.Problem.String())
+			}
+		}
+		p.Press("card-back")
+		p.Says("0 of 1")
+	}
+}
+
 func TestPracticeVisitsThePlayground(t *testing.T) {
 	p, out := pagetest.Learn(t, "practice/elections", pagetest.Storage{})
 	answerProblem(p, false)
