@@ -36,6 +36,18 @@ func readLessons(t *testing.T, lang string) map[string]*lesson.Lesson {
 	return lessons
 }
 
+// A phone with room for one picture shows the logs only if the step points at an entry.
+func TestAQuestionAboutTheLogsShowsThemOnAPhone(t *testing.T) {
+	aboutLogs := regexp.MustCompile(`\b(slots?|entry|entries|index|logs?)\b`)
+	for name, l := range readLessons(t, "en") {
+		for _, step := range l.Steps {
+			if aboutLogs.MatchString(step.Text.Question) && step.LogsRole() == "context" {
+				t.Errorf("%s, %s: %q must point at an entry", name, step.ID, step.Text.Question)
+			}
+		}
+	}
+}
+
 func TestCore(t *testing.T) {
 	checkCore(t, "en", "promise,accept,consensus,state machine,safety,liveness,commit index,applies,Log Matching,proposer,acceptor,phase 1,phase 2,followers,learner,split brain,Two-phase commit")
 }
