@@ -32,6 +32,9 @@ const illegibleViews = `async (nodeCount, needsLogs) => {
 
 	if (![ring, board, logs].some(isShown)) faults.push("no picture");
 	if (options && !board && !isShown(options)) faults.push("no options");
+	for (const option of options?.querySelectorAll("span") ?? []) {
+		if (option.scrollWidth > option.clientWidth) faults.push("cut off: " + option.innerText);
+	}
 	if (needsLogs && !isShown(logs)) faults.push("no logs");
 	const indexesHeight = 20, rowHeight = 17, nameHeight = 10;
 	if (isShown(logs) && !(isWhole(logs) && box(logs).height >= indexesHeight + nodeCount * rowHeight)) {
