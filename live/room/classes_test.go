@@ -408,6 +408,7 @@ func (s *school) asks(p *student) {
 	}
 	if due != p.due {
 		p.due = due
+		p.conduct(frame.AskForNodes, 0, uint64(p.room.RunNumber))
 		p.conduct(frame.ExpectStep, 0, uint64(due))
 	}
 }

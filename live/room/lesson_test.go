@@ -146,6 +146,7 @@ func TestAGuestsAnswerIsNotAppliedDuringALesson(t *testing.T) {
 		ada, fay, gil := l.enter("Ada", l.owner, ""), l.guest("Fay"), l.guest("Gil")
 		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndAppliesAnswers))
 		ada.ask(frame.Load{Script: "nodes 3\nat 1ms timeout n1\n", Lesson: lesson})
+		ada.conduct(frame.AskForNodes, 0, lessonRun)
 		fay.conduct(frame.Claim, 2, 0)
 		gil.ask(frame.Choose{Choice: frame.SkipQuestions})
 		ada.conduct(frame.Play, 0, 0)
@@ -251,5 +252,28 @@ func TestARunGoesOnWithoutItsOwnerAfterTheLastStep(t *testing.T) {
 	l.until(10 * Second)
 	if at := l.room.world.Now(); at <= due || fay.asked.LessonWait != frame.NoLessonWait {
 		t.Errorf("the World is at %v, and the room says %+v", at, fay.asked)
+	}
+}
+
+// The page's word counts for one run, and outlasts a restart of the relay.
+func TestALessonAsksForNodesOnlyIfItsPageSaysSo(t *testing.T) {
+	for run, want := range map[uint64]bool{lessonRun - 1: false, lessonRun: true} {
+		l, tabs := class(t, classScript, 82)
+		ada := tabs[0]
+		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+		ada.ask(frame.Load{Script: "nodes 5\nat 1ms timeout n1\n", Lesson: "leader-crash"})
+		l.until(Second)
+		ada.conduct(frame.AskForNodes, 0, run)
+		l.until(Second)
+		l.kill()
+		for _, x := range tabs {
+			x.connect()
+		}
+
+		ada.conduct(frame.Play, 0, 0)
+		l.until(5 * Second)
+		if got := len(ada.asked.List) > 0; got != want {
+			t.Errorf("after a request for run %d, the questions are %+v", run, ada.asked.List)
+		}
 	}
 }

@@ -29,24 +29,25 @@ import (
 
 // questions is the state of the questions of a run.
 type questions struct {
-	list            []question
-	lastNumber      uint32                   // the number of the latest question
-	lessonStopTime  consensus.Time           // the World waits at this moment for the next step of the lesson; 0: there is none
-	lessonStep      uint32                   // the last step of the lesson that was shown
-	awaitsOwner     bool                     // see frame.WaitsForOwner; not stored, because awaitPage finds it out again
-	readingUntil    RealTime                 // until then the members read the text of that step; 0: they do not
-	deadline        RealTime                 // when the World continues without answers; 0: it is not waiting
-	excusedDeadline RealTime                 // until when the World also waits for excused members, see waitsForExcused
-	skippableAt     RealTime                 // from then on an owner may end the time for answers; not stored, because it is so near
-	quietUntil      RealTime                 // until then there are no questions about log entries, which can be very frequent
-	roles           [NodesMax]uint8          // the present role of each node, by NodeID-1
-	campaignTerms   [NodesMax]consensus.Term // the term in which each node has last asked for votes, by NodeID-1
-	rivalRequests   [NodesMax]trace.Event    // the last vote request that each node was not asked about, by NodeID-1
-	entryPreviews   limit.Bucket
-	lastWonTerm     consensus.Term
-	changed         bool // the questions have changed since lastSentAt
-	lastSentAt      RealTime
-	unsentResults   []frame.Question // for broadcastResults
+	list             []question
+	lastNumber       uint32                   // the number of the latest question
+	lessonStopTime   consensus.Time           // the World waits at this moment for the next step of the lesson; 0: there is none
+	lessonStep       uint32                   // the last step of the lesson that was shown
+	lessonShowsNodes bool                     // see frame.AskForNodes
+	awaitsOwner      bool                     // see frame.WaitsForOwner; not stored, because awaitPage finds it out again
+	readingUntil     RealTime                 // until then the members read the text of that step; 0: they do not
+	deadline         RealTime                 // when the World continues without answers; 0: it is not waiting
+	excusedDeadline  RealTime                 // until when the World also waits for excused members, see waitsForExcused
+	skippableAt      RealTime                 // from then on an owner may end the time for answers; not stored, because it is so near
+	quietUntil       RealTime                 // until then there are no questions about log entries, which can be very frequent
+	roles            [NodesMax]uint8          // the present role of each node, by NodeID-1
+	campaignTerms    [NodesMax]consensus.Term // the term in which each node has last asked for votes, by NodeID-1
+	rivalRequests    [NodesMax]trace.Event    // the last vote request that each node was not asked about, by NodeID-1
+	entryPreviews    limit.Bucket
+	lastWonTerm      consensus.Term
+	changed          bool // the questions have changed since lastSentAt
+	lastSentAt       RealTime
+	unsentResults    []frame.Question // for broadcastResults
 }
 
 // question is a frame.Question, with what the room needs to find the right answer. Its exported fields are stored.
@@ -117,8 +118,13 @@ func (r *Room) trackElections(e *trace.Event) {
 }
 
 // asksAboutRun reports whether events raise questions. With manual delivery, the members decide what happens next, so
-// there is nothing to predict. A lesson still asks its own questions.
-func (r *Room) asksAboutRun() bool { return r.questionMode != frame.AsksNever && !r.world.IsManual() }
+// there is nothing to predict. Where timestamps order the values, nobody is elected and nothing is refused, so no answer
+// would be right. A lesson still asks its own questions.
+func (r *Room) asksAboutRun() bool {
+	hasDecisions := !r.world.IsManual() && r.protocol.TermFormat != spec.TermTimestamp
+	isInPicture := r.lesson == "" || r.questions.lessonShowsNodes
+	return r.questionMode != frame.AsksNever && hasDecisions && isInPicture
+}
 
 // withdrawQuestions removes the questions that events have raised.
 func (r *Room) withdrawQuestions() {
@@ -237,9 +243,13 @@ func (r *Room) askReceiver(e *trace.Event, stopTime consensus.Time) bool {
 	holder := r.seat(e.Peer).holder
 	isForReceiver := func(q question) bool { return q.Kind == frame.QuestionWillAccept && q.Node == e.Peer }
 	hasOpenQuestion := slices.ContainsFunc(r.questions.list, func(q question) bool { return isForReceiver(q) && q.Open })
-	if holder == nil || holder.conn == nil || !r.world.Up(e.Peer) || hasOpenQuestion || !r.isWorthAsking(holder, e) {
+	if holder == nil || holder.conn == nil || !r.world.Up(e.Peer) || hasOpenQuestion {
 		return false
 	}
+	if !r.isWorthAsking(holder, e) || r.crashesBeforeReply(e) {
+		return false
+	}
+
 	holder.nextRoutineQuestion = r.now + routineInterval
 	for i := range r.questions.list {
 		if q := &r.questions.list[i]; isForReceiver(*q) {
@@ -250,6 +260,21 @@ func (r *Room) askReceiver(e *trace.Event, stopTime consensus.Time) bool {
 		Question: frame.Question{Kind: frame.QuestionWillAccept, Node: e.Peer, Message: e.ID}, Before: stopTime, Peer: e.Node,
 	})
 	return true
+}
+
+// crashesBeforeReply reports whether the script crashes the receiver of the request e before it can have stored its
+// decision. The run would then never show the answer.
+func (r *Room) crashesBeforeReply(e *trace.Event) bool {
+	storedAt := e.Arrival() + consensus.Time(r.world.Setup().Parameters[scenario.DiskTime])
+	for _, a := range r.world.Actions()[r.world.ActionsDone():] {
+		if a.At > storedAt {
+			break
+		}
+		if a.Kind == scenario.Crash && a.Node == e.Peer {
+			return true
+		}
+	}
+	return false
 }
 
 // isWorthAsking reports whether a member should be asked about the request e to their node. A request that is granted only

@@ -19,6 +19,7 @@ func TestNobodyAsksTheQuestionOfTheLesson(t *testing.T) {
 		ada := tabs[0]
 		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
+		ada.conduct(frame.AskForNodes, 0, lessonRun)
 		ada.conduct(frame.ExpectStep, 0, uint64(due))
 		ada.conduct(frame.Play, 0, 0)
 		l.until(5 * Minute)

@@ -454,7 +454,8 @@ func (c *classroom) restartInLesson() {
 	stopTime := 100 * consensus.Millisecond
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.ExpectStep, Value: uint64(stopTime)})
 	c.playAtPace(consensus.Second)
-	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time == stopTime })
+	stopped := c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time == stopTime })
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskForNodes, Value: uint64(stopped.Room.RunNumber)})
 
 	const lessonStep = 3
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: lessonStep})

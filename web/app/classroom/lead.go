@@ -1,8 +1,12 @@
 package classroom
 
 import (
+	"slices"
+
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/live/frame"
+	"parley/web/lesson"
 )
 
 // The page of an owner leads a room through its lesson, because the relay has no lessons. The World stops twice for a step
@@ -12,6 +16,7 @@ import (
 // lessonLeading is what this page has told the relay about the lesson. It keeps the page from repeating a request.
 type lessonLeading struct {
 	lastStepRequest, lastExpectation frame.Conduct
+	lastNodesRequest                 frame.Conduct
 	missedTime                       consensus.Time // a step did not come at this time, because somebody has changed the run
 }
 
@@ -31,6 +36,10 @@ func expectStep(at consensus.Time) frame.Conduct {
 // leadLesson asks or shows the next step if the run has reached it, and tells the relay where to stop next.
 func (mode *roomMode) leadLesson() {
 	progress, room := &mode.lesson, mode.room
+	if progress.showsCluster() {
+		mode.sendOnce(&progress.leading.lastNodesRequest, frame.Conduct{Verb: frame.AskForNodes, Value: uint64(room.Status.RunNumber)})
+	}
+
 	now := room.Side().Head.Time
 	wait := room.Questions.LessonWait
 	step := progress.skipTasks(max(int(room.Questions.LessonStep)+1, progress.passedSteps(now)))
@@ -67,6 +76,15 @@ func (mode *roomMode) leadLesson() {
 		due = 0
 	}
 	mode.sendOnce(&progress.leading.lastExpectation, expectStep(due))
+}
+
+// showsCluster reports whether every step that the room shows has a picture of all nodes. Only then can a student be
+// asked what their node replies.
+func (l *lessonRun) showsCluster() bool {
+	withNodes := []scenario.Stage{"", scenario.StageRing, scenario.StageFlow, scenario.StageRows}
+	return !slices.ContainsFunc(l.steps, func(s lesson.Step) bool {
+		return s.Kind != lesson.Do && (!slices.Contains(withNodes, s.Stage) || slices.Contains(s.VisiblePanels, lesson.Board))
+	})
 }
 
 // owesQuestion reports whether the room still has to ask the question of a step, counted from 1. It does not ask what the
