@@ -6,6 +6,7 @@ import (
 	"image/png"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -29,6 +30,9 @@ func TestExtendedADroppedOutageLeadsToItsPictureAndItsCure(t *testing.T) {
 		p.Wait(`(box => box.height > 120 && box.bottom <= innerHeight)(document.querySelector("#timeline").getBoundingClientRect())`)
 		p.Click(whatIfButton)
 		p.Wait(`document.querySelector('[data-replay="prevents"]')?.textContent.includes("PreVote")`)
+		if cells := p.Text(`[data-replay="original"]`); !regexp.MustCompile(`\d\x{a0}s\b`).MatchString(cells) {
+			t.Errorf("a line may end between a number and its unit: %q", cells)
+		}
 		p.Press("\x1b")
 		p.Wait(`document.querySelector("#replays") === null`) // on a phone, the table covers Share
 
@@ -102,8 +106,8 @@ func TestExtendedAClickInTheOverviewKeepsItsTotal(t *testing.T) {
 	p.Click("#share-whole")
 	p.Wait(`document.querySelector("#share-link")?.value.endsWith("&show=overview")`)
 	p.Click("#share-close")
-	p.WaitText(notice, "for 1 min")
-	p.WaitText(notice, "Only 1 in sync")
+	p.WaitText(notice, "for 1\u00a0min")
+	p.WaitText(notice, "Only 1\u00a0in sync")
 	total := p.Text(notice)
 
 	at := Eval[[2]float64](p, `(b => [b.left + b.width * .45, b.bottom - 70])(document.querySelector("#timeline").getBoundingClientRect())`)

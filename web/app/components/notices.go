@@ -25,6 +25,14 @@ type Notice struct {
 	KeepOpen                          func(on bool) // stops or resumes the fading of the notice; may be nil
 }
 
+// shownText keeps the times of an incident on one line with their units. Other notices may quote a script, which people copy.
+func (n Notice) shownText() string {
+	if n.Kind == "incident" {
+		return wording.BindUnits(n.Text)
+	}
+	return n.Text
+}
+
 // noticeKindNames holds the value of Notice.Kind for each kind of player.Notice.
 var noticeKindNames = [...]string{"note", "fork", "wrong"}
 

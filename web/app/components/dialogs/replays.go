@@ -6,6 +6,7 @@ import (
 	"parley/consensus/lab/whatif/result"
 	"parley/web/app/page"
 	"parley/web/app/tools"
+	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
@@ -121,7 +122,7 @@ func (c *Replays) addRow(p *page.Page, row result.Row) {
 		shown.Effect = "warned"
 	}
 	for _, remark := range row.Remarks {
-		shown.Remarks = texts.Join(shown.Remarks, texts.Sentence(remark))
+		shown.Remarks = texts.Join(shown.Remarks, wording.BindUnits(texts.Sentence(remark)))
 	}
 	for i, lines := range row.Cells() {
 		if len(lines) == 0 {
@@ -129,7 +130,7 @@ func (c *Replays) addRow(p *page.Page, row result.Row) {
 		}
 		cell := ReplayCell{Heading: c.Headings[i]}
 		for _, line := range lines {
-			cell.Lines = append(cell.Lines, texts.Sentence(line))
+			cell.Lines = append(cell.Lines, wording.BindUnits(texts.Sentence(line)))
 		}
 		shown.Cells = append(shown.Cells, cell)
 	}
