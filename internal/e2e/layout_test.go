@@ -43,8 +43,13 @@ func (p *Page) expectTextReadable(where string) {
 	p.expectInView(where, "#card :is(#card-title, .told p, #card-on)")
 }
 
-// checkQuestions visits every question of the named lessons on the small screens. It moves between them as Back and Forward
-// do, which saves loading the page again.
+// moveTo goes to a path as Back and Forward do, which saves loading the page again.
+func (p *Page) moveTo(path string) {
+	p.t.Helper()
+	Eval[bool](p, `history.replaceState(null, "", `+quote(path)+`), dispatchEvent(new PopStateEvent("popstate"))`)
+}
+
+// checkQuestions visits every question of the named lessons on the small screens.
 func (p *Page) checkQuestions(language string, names ...string) {
 	count := 0
 	for _, name := range names {
@@ -54,7 +59,7 @@ func (p *Page) checkQuestions(language string, names ...string) {
 				continue
 			}
 			path := fmt.Sprintf("/learn/%s/%d", name, i+1)
-			Eval[bool](p, `history.replaceState(null, "", `+quote(path)+`), dispatchEvent(new PopStateEvent("popstate"))`)
+			p.moveTo(path)
 			p.Wait(fmt.Sprintf(`document.querySelector("#headline").textContent === %s && document.querySelector(%s) &&
 				document.querySelector("#card .steps > :nth-child(%d)[data-state=now]")`, quote(plan.Text.Title), quote(openAnswer), i+1))
 			for _, size := range smallScreens {

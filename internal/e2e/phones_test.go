@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/server/relay/bot"
@@ -15,6 +17,12 @@ import (
 
 // smallPhones are the smallest screens on which every question can be answered.
 var smallPhones = [][2]int{shortPhone, {640, 320}, {320, 568}}
+
+// becomePhone sets the size of the window, and turns on touch, which Size turns off.
+func (p *Page) becomePhone(size [2]int) {
+	p.t.Helper()
+	p.do("become a phone", chromedp.EmulateViewport(int64(size[0]), int64(size[1]), chromedp.EmulateTouch))
+}
 
 // hiddenAnswers lists the answers that are covered or cut off.
 const hiddenAnswers = `[...document.querySelectorAll("#card .answers button")].filter(e => {
@@ -88,8 +96,11 @@ func (h *hall) lookAtPhones(what string, step lessons.Step, files lessons.Files)
 	for _, p := range h.phones {
 		p.WaitFor(`#card .answers:not(:has([data-state="right"], [aria-pressed="true"])) button`)
 		p.expectLegibleViews(what, step, files)
-		if hidden := Eval[[]string](p, hiddenAnswers); len(hidden) > 0 { // on the last and narrowest of smallPhones
-			h.t.Errorf("%s: the phone hides %.60q", what, hidden)
+		for _, size := range smallPhones {
+			p.becomePhone(size)
+			if hidden := Eval[[]string](p, hiddenAnswers); len(hidden) > 0 {
+				h.t.Errorf("%s at %v: the phone hides %.60q", what, size, hidden)
+			}
 		}
 		p.Click("#card .answers button")
 	}

@@ -21,12 +21,14 @@
 //   parley.outside             clipboard, links, rooms and files, see outside.js
 //   parley.shown(element)      replaces the page from before the program by the one that the program has rendered
 //   parley.ready()             hides the progress bar, because the page shows a run
+//   parley.markMore()          marks the boxes that have more to scroll to, see boot/more.js
 //   parley.language            the code of the visitor's language
 //   parley.texts               the file with its texts (package texts)
 import {pressAgain, replacePage} from "./boot/buttons.js";
 import {readDropped} from "./boot/dropped.js";
 import {engines, giveFiles} from "./boot/engines.js";
 import {firstTouch, loadLesson} from "./boot/lesson.js";
+import {markMore} from "./boot/more.js";
 import {figure, isFirstRun, lesson, linked, node} from "./boot/opened.js";
 import {showPicture} from "./boot/picture.js";
 import {showPreview} from "./boot/preview.js";
@@ -73,6 +75,7 @@ window.parley = {
     engines,
     fold,
     giveFiles,
+    markMore,
     readDropped,
     ready() {
         root.dataset.ready = "yes";

@@ -77,7 +77,7 @@ async function rehearse(data) {
                 end("");
             });
         },
-        parley: {...data, outside: anything, engines: [engine, anything], shown() {}},
+        parley: {...data, outside: anything, engines: [engine, anything], shown() {}, markMore() {}},
     };
     page.window = page;
     for (const name in page) {

@@ -52,6 +52,9 @@ func (b *browser) updateCard() {
 	p := b.page.Course.Practice()
 	isNewProblem := p != nil && p.Current != nil && p.Verdict == nil
 	usesKeyboard := !b.usesPointer && b.document.Call("hasFocus").Bool()
+	if board := b.document.Call("getElementById", "board"); isNewProblem && board.Truthy() {
+		board.Set("scrollTop", 0)
+	}
 	if isNewProblem && usesKeyboard && !hasJustArrived {
 		b.document.Call("querySelector", "#board [data-option]").Call("focus")
 	}
