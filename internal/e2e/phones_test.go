@@ -82,7 +82,7 @@ func (p *Page) expectLegibleViews(where string, step lessons.Step, files lessons
 
 // newPhoneHall returns a class with a student who runs a node on a phone, in a language.
 func newPhoneHall(t *testing.T, language string) *hall {
-	h := &hall{class: newClass(t, "nodes 3\n", serve)}
+	h := &hall{class: newClass(t, "nodes 3\n", serve), checksSideways: true}
 	h.student = bot.Join(bot.Config{URL: h.server.URL, Room: h.room, Name: "Student A"})
 	t.Cleanup(h.student.Leave)
 	h.phones = []*Page{join(t, h.server, "/r/"+h.room+"?lang="+language, "Student B", "join")}
@@ -96,11 +96,13 @@ func (h *hall) lookAtPhones(what string, step lessons.Step, files lessons.Files)
 	for _, p := range h.phones {
 		p.WaitFor(`#card .answers:not(:has([data-state="right"], [aria-pressed="true"])) button`)
 		p.expectLegibleViews(what, step, files)
-		for _, size := range smallPhones {
-			p.becomePhone(size)
-			if hidden := Eval[[]string](p, hiddenAnswers); len(hidden) > 0 {
-				h.t.Errorf("%s at %v: the phone hides %.60q", what, size, hidden)
-			}
+		if hidden := Eval[[]string](p, hiddenAnswers); len(hidden) > 0 { // on the last and narrowest of smallPhones
+			h.t.Errorf("%s: the phone hides %.60q", what, hidden)
+		}
+		if h.checksSideways {
+			p.becomePhone([2]int{640, 320})
+			p.expectWhole(what, "#card .answers button")
+			p.expectCues(what)
 		}
 		p.Click("#card .answers button")
 	}
@@ -115,6 +117,13 @@ func TestExtendedPhonesShowThePictureAndEveryAnswer(t *testing.T) {
 	for _, name := range []string{"majority", "repair", "generals"} {
 		h.teach(name)
 	}
+}
+
+// In English, this lesson has three answers below a long text.
+func TestExtendedASidewaysPhoneShowsEveryAnswer(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	newPhoneHall(t, "en").teach("repair")
 }
 
 func TestExtendedAQuestionClosesTheMenuOfTheSite(t *testing.T) {

@@ -71,6 +71,8 @@ type hall struct {
 	student    *bot.Bot
 	projectors []*Page
 	phones     []*Page
+
+	checksSideways bool // a phone that is held sideways must show all answers too
 }
 
 func newHall(t *testing.T) *hall {
