@@ -157,7 +157,7 @@ func parseAction(s scanner, setup *Setup) (a Action, err error) {
 	if s.next() != "at" {
 		return a, errors.New("an action starts with its time: at 1s crash n3")
 	}
-	at, err := setup.ParseMoment(s.nextValue())
+	at, err := s.nextMoment(setup)
 	if err != nil {
 		return a, err
 	}
@@ -299,7 +299,10 @@ func (a *Action) parseNextMessage(s *scanner) error {
 	return a.parseLink(s)
 }
 
-var errLinkSyntax = errors.New("write a link as n1 > n2, with spaces around the arrow")
+var errLinkSyntax = errors.New("write a link as n1 > n2, or as n1 <> n2 for both directions, with spaces around the arrow")
+
+// hasArrow reports whether a word has an arrow of any kind, or a part of one.
+func hasArrow(word string) bool { return strings.ContainsAny(word, "<>←→↔⇄⇆⇔⟷") }
 
 // parseLink reads a link. Instead of a link, a Heal may have "all", and a SetParameter may have a node or nothing.
 func (a *Action) parseLink(s *scanner) (err error) {
@@ -310,14 +313,20 @@ func (a *Action) parseLink(s *scanner) (err error) {
 	if a.Kind == Heal && s.peek() == "" {
 		return errors.New("write heal all for the whole network, or heal n1 > n2 for one link")
 	}
+	if hasArrow(s.peek()) {
+		return errLinkSyntax
+	}
 	if a.Kind == SetParameter && !s.nextIsEndpoint() {
 		return nil
 	}
 	if a.Node, err = s.nextEndpoint(); err != nil {
 		return err
 	}
-	if a.Kind == SetParameter && !s.nextIsEndpoint() && s.peek() != ">" {
+	if a.Kind == SetParameter && !s.nextIsEndpoint() && !hasArrow(s.peek()) {
 		return nil
+	}
+	if s.peek() == "<>" { // splitTargets has replaced it in a script
+		return errors.New("a single action has one direction; write n1 > n2, and n2 > n1 as a second action")
 	}
 	if a.isMisspelledSource(s) {
 		if _, err := s.nextEndpoint(); err != nil {

@@ -63,6 +63,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		err = setup.checkHosts()
 	case "starts":
 		setup.Starts, err = parseTimeOfDay(s.next())
+		err = cmp.Or(checkClockSuffix(s.peek()), err)
 		setup.HasStart = true
 	case "seed":
 		setup.Seed, err = parseCount(s.next(), word, 0, math.MaxUint64)

@@ -21,7 +21,7 @@ type schedule struct {
 
 // nextSchedule consumes the time of a line, and "every 20s until 7m" if that follows.
 func (s *scanner) nextSchedule(setup *Setup) (when schedule, err error) {
-	when.first, err = setup.ParseMoment(s.nextValue())
+	when.first, err = s.nextMoment(setup)
 	if err = cmp.Or(err, checkTime(when.first)); err != nil || s.peek() != "every" {
 		return schedule{when.first, when.first + 1, 1}, err
 	}
@@ -35,7 +35,7 @@ func (s *scanner) nextSchedule(setup *Setup) (when schedule, err error) {
 	}
 	when.interval = min(when.interval, RunMax) // a longer one could overflow
 
-	when.end, err = setup.ParseMoment(s.nextValue())
+	when.end, err = s.nextMoment(setup)
 	switch {
 	case err != nil:
 		return when, err
@@ -162,5 +162,5 @@ func (p *parser) checkOptionChanges(lines []string) error {
 
 // isMisspelledSource reports whether the next word stands before the arrow of a cut or a heal, where only nodes can.
 func (a *Action) isMisspelledSource(s *scanner) bool {
-	return a.Kind != SetParameter && !strings.ContainsAny(s.peek(), "<>") && strings.Contains(s.rest, "> ")
+	return a.Kind != SetParameter && !hasArrow(s.peek()) && strings.Contains(s.rest, "> ")
 }

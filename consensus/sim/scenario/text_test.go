@@ -315,7 +315,7 @@ func TestRefusals(t *testing.T) {
 		{`at 1s request c1: "get`, `the command begins with a quotation mark but is not one string in double quotes; write \" for a quotation mark inside`},
 		{"at 1s request c1: a\x01", `the command contains bytes that are not printable text; write it in double quotes, with escapes such as \x00`},
 		{"at 1s request c1: " + strings.Repeat("x", 1025), `a command can be at most 1024 bytes, not 1025`},
-		{"at 1s cut n1 n2", `write a link as n1 > n2, with spaces around the arrow`},
+		{"at 1s cut n1 n2", `write a link as n1 > n2, or as n1 <> n2 for both directions, with spaces around the arrow`},
 		{"at 1s cut n1 > n1", `there is no link from n1 to itself`},
 		{"clients 2\nat 1s cut c1 > c2", `clients do not send messages to each other`},
 		{"at 1s partition", `a group is empty; write partition n1 n2 | n3 n4 n5`},

@@ -60,6 +60,9 @@ func parseNanoseconds(text string) (int64, error) {
 		var number, unit string
 		number, unit, rest = cutTimePart(rest)
 		length := unitLength(unit)
+		if isMisspelledUnit(unit) && isUnsignedDecimal(number) {
+			return 0, phrase.Errorf("{1} is not a unit that Parley reads; write h, min, s, ms, us or ns, as in 2min or 1.5s", quote(unit))
+		}
 		if length == 0 || length >= previous || !isUnsignedDecimal(number) {
 			return 0, phrase.Errorf(notATime, quote(text))
 		}
@@ -112,6 +115,10 @@ func (s *scanner) nextValue() string {
 	ahead, longer := *s, value
 	for range wordsMax - 1 {
 		word := ahead.next()
+		if longer != "0" && isMisspelledUnit(word) { // It becomes part of the value, so that the error names it.
+			*s = ahead
+			return longer + " " + word
+		}
 		if word == "" || !isDigits(word[:1]) && unitLength(word) == 0 {
 			break
 		}
@@ -128,6 +135,15 @@ func CutTime(text string) (time, rest string) {
 	s := scanner{rest: text}
 	time = s.nextValue()
 	return time, s.rest
+}
+
+// nextMoment consumes a moment of a run; see Setup.ParseMoment.
+func (s *scanner) nextMoment(setup *Setup) (consensus.Time, error) {
+	text := s.nextValue()
+	if err := checkClockSuffix(s.peek()); err != nil && strings.Contains(text, ":") {
+		return 0, err
+	}
+	return setup.ParseMoment(text)
 }
 
 // ParseMoment reads a moment of a run: the time since its start, or a time of day if the setup has a start.
@@ -152,6 +168,10 @@ func (s *Setup) ParseMoment(text string) (consensus.Time, error) {
 
 // parseTimeOfDay reads "14:02", "14:02:00" or "14:02:00.25" as the time since midnight.
 func parseTimeOfDay(text string) (consensus.Duration, error) {
+	if err := checkClockSuffix(strings.TrimLeft(text, decimalDigits+":."+timeSpaces)); err != nil {
+		return 0, err
+	}
+
 	hours, rest, _ := strings.Cut(text, ":")
 	minutes, seconds, hasSeconds := strings.Cut(rest, ":")
 	if !hasSeconds {

@@ -95,6 +95,31 @@ func CommaInNumber(text string) int {
 	return -1
 }
 
+// unitWords are the ways in which people write units of time, in the singular.
+const unitWords = "day hour hr minute min second sec millisecond milli msec microsecond usec nanosecond nsec 小时 分钟 分 秒 毫秒"
+
+// isMisspelledUnit reports whether a word is meant as a unit of time, but is not one that scripts have.
+func isMisspelledUnit(word string) bool {
+	lower := strings.ToLower(word)
+	return unitLength(word) == 0 && (unitLength(lower) != 0 || strings.Contains(" "+unitWords+" ", " "+strings.TrimSuffix(lower, "s")+" "))
+}
+
+// checkClockSuffix returns an error if what follows a time of day is AM, PM or a time zone.
+func checkClockSuffix(word string) error {
+	lower := strings.ToLower(word)
+	if half := strings.ReplaceAll(lower, ".", ""); half == "am" || half == "pm" {
+		return phrase.Errorf("write a time of day on the 24-hour clock, without {1}: 14:16 for 2:16 PM", quote(word))
+	}
+
+	isOffset := len(word) > 1 && (word[0] == '+' || word[0] == '-') && isDigits(word[1:2])
+	isUniversal := lower == "z" || strings.HasPrefix(lower, "utc") || strings.HasPrefix(lower, "gmt")
+	isAbbreviation := (len(word) == 3 || len(word) == 4) && word == strings.ToUpper(word) && strings.HasSuffix(word, "T") // PST, CEST
+	if isOffset || isUniversal || isAbbreviation && actionNamed(lower) == 0 {
+		return phrase.Errorf("a time of day has no time zone; leave out {1}, and write all times in the same zone", quote(word))
+	}
+	return nil
+}
+
 // ExplainTyping adds the likely cause to the error of a line that may look valid to its author.
 func ExplainTyping(line string, err error) error {
 	switch {
