@@ -16,6 +16,7 @@ type stack struct {
 	step       float64   // the height of a row
 	linkWidth  float64   // the space for links, to the left of the nodes
 	hostWidth  float64   // the space for hosts, to the right of the nodes; 0 if they stand below them
+	labelWidth float64   // the space for the labels of sets, to the right of the trays; 0 if they stand above them
 	wallGaps   []float64 // by NodeID-1: how far above a node's center a wall runs
 	hasBands   bool      // each row has a line above and below its tray, for the labels of sets; the role is in the lower one
 	sets       [2]placedSet
@@ -118,7 +119,7 @@ func (l *stack) Route(from, to consensus.NodeID) cluster.Lane {
 		start := display.Pt(p.X-radius, p.Y)
 		end := display.Pt(plate.X+plate.W, plate.Center().Y)
 		if tray := l.Cards[from-1]; plate.X > p.X {
-			start.X, end.X = tray.X+tray.W, plate.X
+			start.X, end.X = tray.X+tray.W+l.labelWidth, plate.X
 		}
 		return cluster.Lane{From: start, Control: display.Lerp(start, end, .5), To: end}
 	}

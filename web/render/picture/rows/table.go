@@ -69,24 +69,34 @@ func NewTieredTable(d *cluster.Drawing, space cluster.Space, headCount int) Tabl
 		l.seatWidth = min(60*l.Scale, l.Cards[0].W/3)
 		columnsMin = 2
 	}
-	l.Columns = int(display.Clamp((l.Cards[0].W-l.seatWidth)/(56*l.Scale), columnsMin, 4))
 
 	line := min(l.LabelSize()+3, h/12)
-	l.RoleHeight = line
-	l.step = min((h-reservedLines*line)/(others+headShare*heads), 68*l.Scale)
-	if l.step < 36 {
-		l.RoleHeight = 0
-	}
+	height, rowCount := h-reservedLines*line, others+headShare*heads
+	l.step = min(height/rowCount, 68*l.Scale)
 	l.NodeRadius = display.Clamp(l.step*.29, 8, l.NodeRadius)
 
-	y := (h - reservedLines*line - l.step*(others+headShare*heads)) / 2
+	// A head's arc and its two lines of text are higher than a low row.
+	above := display.Clamp(l.NodeRadius+cluster.ArcGap+3-l.step*headShare/2, 0, height/4)
+	below := display.Clamp(l.LabelSize()+4-l.step*headShare/2, 0, height/4)
+	height -= below
+	l.step = min(l.step, (height-above)/rowCount)
+
+	// Low rows have no line above their cells, so the labels of sets stand beside them.
+	l.RoleHeight = line
+	if l.step < 36 {
+		l.RoleHeight = 0
+		l.labelWidth = min(68*l.Scale, (l.Cards[0].W-l.seatWidth)/4)
+	}
+	l.Columns = int(display.Clamp((l.Cards[0].W-l.seatWidth-l.labelWidth)/(56*l.Scale), columnsMin, 4))
+
+	y := max(above, (height-l.step*rowCount)/2)
 	for i := range l.Nodes {
 		card := &l.Cards[i]
 		card.X += l.seatWidth
-		card.W = max(card.W-l.seatWidth-4*l.Scale, 24)
+		card.W = max(card.W-l.seatWidth-l.labelWidth-4*l.Scale, 24)
 
 		if i == headCount {
-			y += line
+			y += below + line
 		}
 		if i < headCount {
 			card.H = min(l.step*.7, 2.3*line)
@@ -134,6 +144,10 @@ func (l *Table) Show(c *Contents) {
 			row := l.outline(members[0], members[0])
 			width := l.setLabelWidth(set, row)
 			label := display.Box{X: row.X + row.W - 4*l.Scale - width, Y: row.Y + 2, W: width, H: l.LabelSize() + 2}
+			if tray := l.Cards[members[0]-1]; l.labelWidth > 0 {
+				label.X, label.W = tray.X+tray.W+2, l.labelWidth
+				label.Y = tray.Center().Y - label.H/2
+			}
 			l.sets[k] = placedSet{Set: set, labelBox: label, isLabelRight: true}
 		}
 	}
@@ -145,7 +159,7 @@ func (l *Table) outline(first, last consensus.NodeID) display.Box {
 	left := l.Center.X - l.NodeRadius - cluster.OutlineGap
 	b := display.Box{
 		X: left, Y: tray.Y - l.RoleHeight - tray.H*.05,
-		W: tray.X + tray.W - left + 4*l.Scale, H: (float64(last-first) + .95) * l.step,
+		W: tray.X + tray.W + l.labelWidth - left + 4*l.Scale, H: (float64(last-first) + .95) * l.step,
 	}
 	if line := l.LabelSize() + 3; int(first) == l.Heads+1 {
 		b.Y, b.H = b.Y-line, b.H+line
@@ -240,10 +254,13 @@ func (l *Table) drawTierNames() {
 	top, size := consensus.NodeID(l.Heads+1), l.LabelSize()
 	dim := display.Style{Fill: l.Dim, FontSize: uint8(size)}
 	x := l.Center.X - l.NodeRadius - l.linkWidth - 100*l.Scale
-	l.Label(dim, max(x, 4), l.Nodes[0].Y+size*.35, wording.Capitalize(l.Run.Lang.Say(l.Run.Protocol.Tiers[0].Name)))
-	if y := l.headingY() - l.RoleHeight; len(l.Clients) == 0 || y+4 < l.Plates[0].Y {
-		l.Label(dim, max(x, 4), y, wording.Capitalize(l.Run.Lang.Say(l.Run.Protocol.TierOf(top).Plural)))
+	write := func(y float64, name string) {
+		if len(l.Clients) == 0 || y+4 < l.Plates[0].Y {
+			l.Label(dim, max(x, 4), y, wording.Capitalize(l.Run.Lang.Say(name)))
+		}
 	}
+	write(l.Nodes[0].Y+size*.35, l.Run.Protocol.Tiers[0].Name)
+	write(l.headingY()-l.RoleHeight, l.Run.Protocol.TierOf(top).Plural)
 }
 
 // DrawCard draws the cells of a node, and frames the one that a lesson points at.

@@ -52,6 +52,14 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	// Text keeps its size in a low picture, so scale is at least 1. Heights use unit, which shrinks until they fit.
 	scale := display.Clamp(min(w/480, h/(tiersHeight+clientsHeight+16)), 1, 1.8)
 	unit := min(scale, h/(tiersHeight+50))
+
+	// The monitors' two lines of text and the gap below them cannot shrink, so the rest makes up for that.
+	const opinionHeight = cardHeight + cluster.ArcGap
+	if unit < 1 {
+		unit = max((h-opinionHeight)/(tiersHeight+50-opinionHeight), unit/2)
+	}
+	shrinkage := max(0, 1-unit)
+
 	width := min(w, 560*scale)
 	if w >= rows.WideWidth { // the tiers are named in the margin
 		width = min(width, w-120*scale)
@@ -59,7 +67,7 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 
 	spare := max(0, h-(tiersHeight+clientsHeight)*unit)
 	gap := min(spare*.6, 50*unit)
-	top := max(0, spare-100*unit) / 2
+	top := max(0, spare-100*unit)/2 + opinionHeight*shrinkage
 	tierStep := tierDistance*unit + gap
 
 	cellWidthMin := 42 * scale
@@ -91,6 +99,11 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 				l.seats = append(l.seats, display.BoxAround(seat, display.Pt(step*.8, seatHeight*unit)))
 			}
 		}
+	}
+
+	for i := range monitorCount {
+		l.Cards[i].Y -= opinionHeight * shrinkage
+		l.Cards[i].H += cardHeight * shrinkage
 	}
 
 	clientsTop := top + (tiersHeight+14)*unit + gap + min(spare*.4, 16*unit)
