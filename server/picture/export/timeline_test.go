@@ -44,3 +44,35 @@ func TestPastedCaptionsGetTheirPNG(t *testing.T) {
 		t.Errorf("got the warnings %q", warnings)
 	}
 }
+
+func TestANameThatNoFontHasGetsOneWarning(t *testing.T) {
+	script, err := scenario.ParseCanonical("hosts אב-1 b c\nat 10ms crash n1")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, o := range []Options{{View: "timeline", Until: "10s", Width: 400}, {Captions: true}} {
+		var warnings []string
+		o.Format, o.Warn = "png", func(sentence string) { warnings = append(warnings, sentence) }
+		if _, err := makeBytes(t, &script, 10*consensus.Second, o); err != nil {
+			t.Fatal(err)
+		}
+		if len(warnings) != 1 || !strings.Contains(warnings[0], `no font has "אב", so the picture leaves it out of `) {
+			t.Errorf("%q: got the warnings %q", o.View, warnings)
+		}
+	}
+}
+
+func TestATimelineNamesEachSkippedAction(t *testing.T) {
+	script, err := scenario.ParseCanonical("at 1s crash n2\nat 2s crash n2\nat 3s kill n2")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	svg, err := makeBytes(t, &script, 5*consensus.Second, Options{Format: "svg", View: "timeline", Until: "5s"})
+	for _, want := range []string{"“crash n2” is skipped: N2 is already down", "“kill n2” is skipped"} {
+		if !bytes.Contains(svg, []byte(want)) {
+			t.Errorf("%q is missing; error: %v", want, err)
+		}
+	}
+}

@@ -61,6 +61,7 @@ func Open(script *scenario.Script, budget Budget) (*Run, error) {
 		return nil, err
 	}
 	r.View.Open(r.World.Protocol(), r.World.Machine(), script.Setup, presenter.For)
+	r.View.Script = script.String()
 	return r, r.World.Schedule(script.Actions)
 }
 

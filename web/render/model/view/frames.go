@@ -51,6 +51,7 @@ func DecodeFrames(frames [][]byte, presenterFor func(*spec.Protocol) Presenter) 
 		switch f := f.(type) {
 		case frame.Opened:
 			run.Open(&f.Protocol, &f.Machine, f.Setup, presenterFor)
+			run.Script = f.Script
 			opened = f
 		case frame.ResponsesChecked:
 			run.StoreVerdict(f, CheckProgress{})

@@ -33,11 +33,13 @@ type Run struct {
 
 	Presenter Presenter    // nil before Open
 	Cutoff    frame.Cutoff // set by whoever has asked why the run ends before its script
+	Script    string       // canonical, as it was opened; set after Open, for SkippedAction
 
 	// Shape caches the result of shape.Of, which this package cannot import. Open clears it.
 	Shape any
 
 	traits       traits
+	actions      []scenario.Action    // of Script; nil until one is skipped
 	diskCommands map[requestID]string // the commands that were on a disk at the beginning
 
 	log       trace.Log

@@ -13,8 +13,11 @@ import (
 // AddToFaults passes event i of a run to an index of its faults.
 func AddToFaults(x *faults.Index, run *view.Run, i int) {
 	e, text := run.Event(i), ""
-	if e.Kind == trace.Operate || e.Kind == trace.Refused {
+	switch e.Kind {
+	case trace.Operate:
 		text = run.Text(e.TextID())
+	case trace.Refused:
+		text = run.SkippedAction(e) + "\n" + run.Text(e.TextID())
 	}
 	x.Add(e, i, run.Cluster().MatchesSetup(e), text)
 }
@@ -39,8 +42,6 @@ func FaultLabel(run *view.Run, f *faults.Fault) string {
 		return OptionSetting(run, int(e.Setting()), e.Value())
 	case e.Kind == trace.Switch && e.IsOff():
 		return RuleOff(run, e.RuleNumber())
-	case e.Kind == trace.Refused:
-		return run.Lang.Get("overview.refused", "why", run.Lang.Sentence(run.Text(e.TextID())))
 	case e.Kind == trace.Operate:
 		return run.Lang.Get("overview.operation", "operation", describeOperations(run, run.Text(e.TextID())))
 	}

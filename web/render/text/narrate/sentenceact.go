@@ -65,7 +65,12 @@ func actionSentence(run *view.Run, i int, e *trace.Event) string {
 		}
 		return run.Lang.Get("event.switch-on", "rule", wording.RuleName(run, e.RuleNumber()), "says", wording.RuleDescription(run, e.RuleNumber()))
 	}
-	return run.Lang.Get("event.refused", "why", run.Lang.Sentence(run.Text(e.TextID())))
+
+	why := run.Lang.Sentence(run.Text(e.TextID()))
+	if action := run.SkippedAction(e); action != "" {
+		return run.Lang.Get("event.skipped", "action", action, "why", why)
+	}
+	return run.Lang.Get("event.refused", "why", why)
 }
 
 func signalKey(e *trace.Event) string {

@@ -44,6 +44,7 @@ func Open(t *testing.T, script string) *Sim {
 	}
 	r := &Sim{t: t, World: w, Run: new(view.Run)}
 	r.Run.Open(w.Protocol(), w.Machine(), sc.Setup, presenter.For)
+	r.Run.Script = sc.String()
 	return r
 }
 

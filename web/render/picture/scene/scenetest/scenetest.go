@@ -127,6 +127,7 @@ func Simulate(t testing.TB, script string, length consensus.Time) *view.Run {
 
 	run := new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), s.Setup, presenter.For)
+	run.Script = s.String()
 	texts := 0
 	for done := false; !done; {
 		done = w.RunUntil(length, 4096) || w.LimitReached()
