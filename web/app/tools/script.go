@@ -26,6 +26,7 @@ type ScriptEditor struct {
 	ws      *workspace.Workspace
 	script  string // the figure and the run that Text belongs to. While they are open, Text keeps its comments and layout.
 	request uint32 // the latest request for the text of a run
+	running uint32 // the latest request to check Text before it is run
 
 	typed string // what the visitor typed last on this page
 }
@@ -33,15 +34,24 @@ type ScriptEditor struct {
 // Toggle opens or closes the dialog.
 func (e *ScriptEditor) Toggle() {
 	if e.Open || !e.ws.Traits().CanEdit && !e.ws.CheckCanReplace() {
+		if e.Open && e.IsChecking() {
+			e.ws.Player.Notify(player.Notice{Text: texts.Get("script.running")})
+		}
 		e.Open = false
 		return
 	}
 	e.ws.CloseDialogs()
 	e.Open = true
-	if e.script != e.openScript() {
+	if e.script != e.openScript() && !e.IsChecking() {
 		e.ShowRun()
 	}
 }
+
+// IsChecking reports whether the worker is trying the text that is to be run, which can take seconds.
+func (e *ScriptEditor) IsChecking() bool { return e.ws.Player.Sides[0].IsPending(e.running) }
+
+// IsBusy reports whether a text is being checked, or a run is being opened.
+func (e *ScriptEditor) IsBusy() bool { return e.IsChecking() || e.ws.Player.Phase() == player.Opening }
 
 // openScript returns the line "figure" of the first run, if it has a look, and its recording.
 func (e *ScriptEditor) openScript() string {
@@ -80,30 +90,37 @@ func (e *ScriptEditor) Restore() {
 	e.Edit(earlier)
 }
 
-// Run opens the text in place of the run. If the text has a problem, the run is left alone.
+// Run opens the text in place of the run. If the text has a problem, the run is left alone. The dialog may be
+// closed in the meantime, and then comes back if it has something to say.
 func (e *ScriptEditor) Run() {
 	if len(e.Text) >= frame.RecordingMax {
 		e.Problem = texts.Get("link.file.large")
 		return
 	}
-	e.check(frame.CheckScript{Text: e.Text, ListsSkipped: true}, func(checked frame.ScriptChecked) {
+
+	e.running = e.check(frame.CheckScript{Text: e.Text, ListsSkipped: true}, func(checked frame.ScriptChecked) {
+		staysOpen := e.Open && !e.ws.Narrow // on a phone, the dialog would hide the run
+		e.ws.Player.DropNotices(player.NoticeInfo)
 		if checked.Why == "" {
 			e.script, e.IsEdited = scenario.FigureLine(scenario.FigureOf(e.Text))+checked.Canonical, false
 			e.ws.OpenEditedScript(e.Text)
-			e.Open = !e.ws.Narrow || len(e.Warnings) > 0 // on a phone, the dialog would hide the run
+		} else if !e.Open {
+			e.ws.CloseDialogs()
 		}
+		e.Open = staysOpen || e.Problem != "" || len(e.Warnings) > 0
 	})
 }
 
 // check has the worker read a text, and shows its problem or warnings. It ignores the answer if the visitor has typed
-// something or closed the dialog in the meantime.
+// something or gone on to another run in the meantime.
 func (e *ScriptEditor) check(question frame.CheckScript, then func(frame.ScriptChecked)) (request uint32) {
 	if e.ws.Player.Phase() != player.Running {
 		return 0
 	}
-	shown := e.Text
+	shown, mode := e.Text, e.ws.Mode
 	return player.Ask(e.ws.Player.Sides[0], question, func(checked frame.ScriptChecked) {
-		if !e.Open || e.Text != shown {
+		hasMovedOn := !e.Open && (e.ws.Mode != mode || e.ws.Player.Phase() != player.Running)
+		if hasMovedOn || e.Text != shown {
 			return
 		}
 		e.Problem, e.ProblemLine = "", int(checked.Line)

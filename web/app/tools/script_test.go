@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/web/app/page/pagetest"
+	"parley/web/render/text/narrate"
 )
 
 func editScript(p *pagetest.Visitor) { p.Acted(func() { p.RunCommand("edit-script") }) }
@@ -85,4 +86,45 @@ func TestEditorListsSkippedActions(t *testing.T) {
 	pagetest.Contains(t, "the problem", e.Problem, "same index and term as on N1, but different commands")
 	pagetest.Expect(t, "its line", e.ProblemLine, 3)
 	pagetest.Expect(t, "nodes after the refusal", p.Side().Run.Setup.Nodes, 3)
+}
+
+func TestAScriptRunsThoughItsDialogIsClosed(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 5\n", 0)
+	e := p.ScriptEditor
+	runAndClose := func(text string, then func()) {
+		editScript(p)
+		e.Edit(text)
+		p.Acted(func() {
+			e.Run()
+			pagetest.Expect(t, "the button while the worker is busy", p.Screen().Script.RunKey, "script.running")
+			e.Toggle()
+			then()
+		})
+	}
+
+	runAndClose("nodes 3\nfor 10ms\n", func() {})
+	pagetest.Expect(t, "nodes", p.Side().Run.Setup.Nodes, 3)
+	pagetest.Expect(t, "open", e.Open, false)
+
+	runAndClose("nodes 4\nfor 10ms\n", func() { p.ReplaceRuns([]string{"nodes 2\n"}, nil) })
+	pagetest.Expect(t, "nodes after a later choice", p.Side().Run.Setup.Nodes, 2)
+
+	runAndClose("nonsense\n", func() {})
+	pagetest.Expect(t, "open with a problem", e.Open && e.Problem != "", true)
+	pagetest.Expect(t, "the button afterwards", p.Screen().Script.RunKey, "script.run")
+}
+
+func TestEditorAndStoryNameWhatHasNoEffect(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 5\n", 0)
+	e := p.ScriptEditor
+	editScript(p)
+	e.Edit("option leader-lease on\nfor 10ms\nat 0s restart n2\n")
+	p.Acted(e.Run)
+	pagetest.Contains(t, "the warnings", strings.Join(e.Warnings, ""), "no effect while check-quorum is off")
+
+	run, story := &p.Side().Run, ""
+	for i := range run.Len() {
+		story += narrate.Sentence(run, i)
+	}
+	pagetest.Contains(t, "the events", story, "“restart n2” is skipped: N2 is already up")
 }

@@ -13,6 +13,8 @@ type Script struct {
 	*tools.ScriptEditor
 	Rows, Columns              int
 	NumbersAbove, NumbersBelow string // the line numbers on either side of ProblemLine, one per line
+	IsRunning                  bool
+	RunKey                     string // of the main button's text
 }
 
 // NewScript returns the dialog that edits the run as a script.
@@ -20,6 +22,11 @@ func NewScript(e *tools.ScriptEditor) Script {
 	c := Script{ScriptEditor: e}
 	if !e.Open {
 		return c
+	}
+
+	c.IsRunning, c.RunKey = e.IsBusy(), "script.run"
+	if c.IsRunning {
+		c.RunKey = "script.running"
 	}
 
 	var above, below strings.Builder

@@ -126,7 +126,8 @@ func (c *Script) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "main"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "script-run"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(T("script.run"))
+					vgn.AddAttrInterface("aria-busy", ariaBool(c.IsRunning))
+					vgn.SetInnerHTML(T(c.RunKey))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
 						Func:      func(event vugu.DOMEvent) { c.Run() },
