@@ -79,3 +79,22 @@ func TestOverriddenOptionIsAWarningInEveryFormat(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOptionWithoutEffectIsAWarning(t *testing.T) {
+	const script = "preset etcd\noption heartbeat-thread on\nfor 10ms\n"
+	for _, c := range []struct{ script, flags, want string }{
+		{script, "-", `warning: standard input:2: "option heartbeat-thread on": this has no effect while parallel-write is on` + "\n"},
+		{script, "-options parallel-write=off -", ""},
+		{"", "-for 10ms -options leader-lease=on", `warning: the flags: "option leader-lease on": this has no effect while check-quorum is off` + "\n"},
+	} {
+		if got := parley(c.script, strings.Fields("run "+c.flags)...); got.status != statusOK || got.stderr != c.want {
+			t.Errorf("%s: status %d, standard error %q", c.flags, got.status, got.stderr)
+		}
+	}
+}
+
+func TestAMomentThatCannotBeReadIsAWarning(t *testing.T) {
+	if got := parley("", "export", "-format", "svg", "#s=raft-first-election&t=90"); got.status != statusOK || !strings.Contains(got.stderr, `"t=90" cannot be read`) {
+		t.Errorf("status %d, standard error %q", got.status, got.stderr)
+	}
+}

@@ -102,6 +102,7 @@ var multiOptionTable = [optMultiCount]spec.OptionInfo{
 		Scenario: "multipaxos-snapshot", Source: paperLive + "section 5.5",
 		Description: "One message carries at most this many bytes of a snapshot.",
 		Tradeoff:    "Smaller chunks mean less is resent after a loss, but each chunk takes a round trip.",
+		Needs:       "snapshot-every",
 	},
 	optReadIndex: {
 		Name: "read-index", Label: "Confirmed reads", Unit: "on", Max: 1, Group: groupReads, Source: raftThesis + "section 6.4",
@@ -109,6 +110,7 @@ var multiOptionTable = [optMultiCount]spec.OptionInfo{
 		Description: "Reads bypass the log. The leader serves a read once a quorum has confirmed that it is still the leader. Raft calls this ReadIndex.",
 		Tradeoff:    "Avoids writing every read to disk. Each read still takes one round trip.",
 		Purpose:     spec.PurposeReadMode,
+		ImpliedBy:   []string{"lease-reads"},
 	},
 	optLeaseReads: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: paperLive + "section 5.2",
@@ -126,6 +128,7 @@ var multiOptionTable = [optMultiCount]spec.OptionInfo{
 		Description: "Leases are shortened so that they stay safe if every clock runs fast or slow by up to this percentage.",
 		Tradeoff:    "A higher value tolerates worse clocks, but makes leases shorter.",
 		Purpose:     spec.PurposeMaxClockDrift,
+		Needs:       "leader-lease",
 	},
 	optLocalReads: {
 		Name: "local-reads", Label: "Local reads (unsafe)", Unit: "on", Max: 1, Group: groupReads, Source: paperLive + "section 5.2",

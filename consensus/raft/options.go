@@ -114,6 +114,7 @@ var optionTable = [optCount]spec.OptionInfo{
 		Scenario:    "raft-removed-server",
 		Description: "A node ignores vote requests as long as it is hearing from a leader.",
 		Tradeoff:    "Stops a removed node from deposing the leader. Without CheckQuorum, a leader that has lost its majority may never be replaced.",
+		ImpliedBy:   []string{"lease-reads"},
 	},
 	optCheckQuorum: {
 		Name: "check-quorum", Label: "CheckQuorum", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 6.2",
@@ -155,10 +156,11 @@ var optionTable = [optCount]spec.OptionInfo{
 	},
 	optReadIndex: {
 		Name: "read-index", Label: "ReadIndex", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
-		Scenario:    "raft-read-index",
-		Description: "Reads bypass the log. The leader serves a read once a majority has confirmed that it is still the leader.",
-		Tradeoff:    "Avoids writing every read to disk. Each read still takes one round trip.",
-		Purpose:     spec.PurposeReadMode,
+		Scenario:     "raft-read-index",
+		Description:  "Reads bypass the log. The leader serves a read once a majority has confirmed that it is still the leader.",
+		Tradeoff:     "Avoids writing every read to disk. Each read still takes one round trip.",
+		Purpose:      spec.PurposeReadMode,
+		OverriddenBy: "local-reads", ImpliedBy: []string{"lease-reads", "follower-reads"},
 	},
 	optLeaseReads: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4.1",
@@ -175,12 +177,14 @@ var optionTable = [optCount]spec.OptionInfo{
 		Description: "Leases are shortened so that they stay safe if every clock runs fast or slow by up to this percentage.",
 		Tradeoff:    "A higher value tolerates worse clocks, but makes leases shorter.",
 		Purpose:     spec.PurposeMaxClockDrift,
+		Needs:       "lease-reads",
 	},
 	optFollowerReads: {
 		Name: "follower-reads", Label: "Follower reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
-		Description: "A follower asks the leader for its commit index, applies its log that far, and serves the read itself. Implies ReadIndex.",
-		Tradeoff:    "Takes read load off the leader. Costs an extra round trip per read.",
-		Purpose:     spec.PurposeReadMode,
+		Description:  "A follower asks the leader for its commit index, applies its log that far, and serves the read itself. Implies ReadIndex.",
+		Tradeoff:     "Takes read load off the leader. Costs an extra round trip per read.",
+		Purpose:      spec.PurposeReadMode,
+		OverriddenBy: "local-reads",
 	},
 	optLocalReads: {
 		Name: "local-reads", Label: "Local reads (unsafe)", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
@@ -201,18 +205,21 @@ var optionTable = [optCount]spec.OptionInfo{
 		Description: "A leader that writes in parallel commits only what is on its own disk, and falls silent while a write takes longer than a heartbeat interval.",
 		Tradeoff:    "Replaces a leader whose disk has stalled, but one slow write can cause an election.",
 		Purpose:     spec.PurposeStallWithDisk,
+		Needs:       "parallel-write",
 	},
 	optHeartbeatThread: {
 		Name: "heartbeat-thread", Label: "Heartbeats have their own thread", Unit: "on", Max: 1, Group: groupReplication, Source: "hashicorp/raft, replication.go",
-		Description: "The leader keeps sending heartbeats while it waits for its disk. Entries leave only once they are durable. Has no effect if the leader writes in parallel.",
-		Tradeoff:    "A slow write causes no election, but a leader whose disk has stalled stays the leader and commits nothing.",
-		Purpose:     spec.PurposeHeartbeatThread,
+		Description:  "The leader keeps sending heartbeats while it waits for its disk. Entries leave only once they are durable. Has no effect if the leader writes in parallel.",
+		Tradeoff:     "A slow write causes no election, but a leader whose disk has stalled stays the leader and commits nothing.",
+		Purpose:      spec.PurposeHeartbeatThread,
+		OverriddenBy: "parallel-write",
 	},
 	optLeaderLease: {
 		Name: "leader-lease", Label: "Leader lease", Unit: "on", Max: 1, Group: groupElections, Source: "hashicorp/raft, raft.go",
 		ReadsClock:  true,
 		Description: "With CheckQuorum, a leader steps down as soon as it has not heard from a majority for half the minimum election timeout. This lease serves no reads.",
 		Tradeoff:    "A leader that is cut off turns its clients away sooner, but even a brief cut causes an election.",
+		Needs:       "check-quorum",
 	},
 }
 

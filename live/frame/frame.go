@@ -100,7 +100,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 80
+const Version = 81
 
 // Partial is a bit of the request number. It is set in each frame of an answer that more frames follow. The first frame
 // without it ends the answer, whatever its type, and whether it comes from a worker or from a room.
@@ -244,6 +244,7 @@ type (
 		HasAt       bool
 		Until       consensus.Time // where to stop; 0: not given
 		View        []string       // the parts of the page to show; empty: not given
+		Warning     string         // a phrase about a moment that is ignored, or ""
 	}
 	// Verdict answers Verify. It reports whether the run is still the same as when it was recorded.
 	Verdict struct {

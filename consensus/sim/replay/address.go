@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 )
 
 // Address is the part of a link after the #: a run, and how to show it.
@@ -29,18 +30,38 @@ type Address struct {
 	Until    consensus.Time // 0: not given
 	View     []string       // some of scenario.Views, each at most once; "node" may have a number; nil: not given
 
-	atClock, untilClock string // times of day, which mean nothing before ResolveTimesOfDay
+	unreadAt, unreadUntil string // values that are invalid, or times of day, which mean nothing before ResolveTimesOfDay
 }
 
 // ResolveTimesOfDay sets At and Until from parameters such as t=14:16:00, once the run is known. It ignores a time
 // that the run does not have.
 func (a *Address) ResolveTimesOfDay(setup *scenario.Setup) {
-	if t, err := setup.ParseMoment(a.atClock); err == nil {
+	if t, err := setup.ParseMoment(timeOfDayIn(a.unreadAt)); err == nil {
 		a.At, a.HasAt, a.Marker = t, true, 0
+		a.unreadAt = ""
 	}
-	if t, err := setup.ParseMoment(a.untilClock); err == nil {
-		a.Until = t
+	if t, err := setup.ParseMoment(timeOfDayIn(a.unreadUntil)); err == nil {
+		a.Until, a.unreadUntil = t, ""
 	}
+}
+
+// Warning returns a phrase about a moment that is ignored, or "" if there is none. Call ResolveTimesOfDay first.
+func (a *Address) Warning(markerCount int) string {
+	const bytesMax = 40
+
+	parameter := ""
+	switch {
+	case a.unreadAt != "":
+		parameter = "t=" + a.unreadAt
+	case a.Marker > markerCount:
+		return phrase.Format("the link's moment {1} is ignored, because the run has no such marker", "t=m"+strconv.Itoa(a.Marker))
+	case a.unreadUntil != "":
+		parameter = "until=" + a.unreadUntil
+	default:
+		return ""
+	}
+	return phrase.Format("the link's moment {1} cannot be read, and is ignored; write a time within the run, such as 90s or 3m20s",
+		strconv.Quote(phrase.Clip(parameter, bytesMax)))
 }
 
 // ParseAddress reads an address, or a whole link, after applying [Clean] to it. An error is an *Error.
@@ -96,22 +117,26 @@ func Clean(text string) string {
 	return strings.TrimRight(b.String(), ` .,;:!?)]>'"`)
 }
 
-// setParameter applies one parameter of a link. It ignores an unknown key and an invalid time.
+// setParameter applies one parameter of a link. It ignores an unknown key, and keeps an invalid time for Warning.
 func (a *Address) setParameter(key, value string) {
 	switch key {
 	case "t": // a time or a marker; the last one counts
-		a.atClock = timeOfDayIn(value)
+		a.unreadAt = ""
 		if t, ok := parseMoment(value); ok {
 			a.At, a.HasAt = t, true
 			a.Marker = 0
 		} else if n, ok := parseMarker(value); ok {
 			a.At, a.HasAt = 0, false
 			a.Marker = n
+		} else {
+			a.unreadAt = value
 		}
 	case "until":
-		a.untilClock = timeOfDayIn(value)
+		a.unreadUntil = ""
 		if t, ok := parseMoment(value); ok {
 			a.Until = t
+		} else if _, isMarker := parseMarker(value); !isMarker { // a figure reads a marker itself
+			a.unreadUntil = value
 		}
 	case "view":
 		a.View = parseView(value)

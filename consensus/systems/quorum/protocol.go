@@ -123,6 +123,7 @@ var optionTable = [...]spec.OptionInfo{
 	optGossipInterval: {
 		Name: "gossip-interval", Label: "Gossip interval", Unit: "ms", Default: 100 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "The failure detector considers a node down after 18 intervals without news. Cassandra's interval is 1 second.",
+		Needs:       "failure-detector",
 	},
 	optHintedHandoff: {
 		Name: "hinted-handoff", Label: "Hinted handoff", Unit: "on", Max: 1, Purpose: spec.PurposePersistence,
@@ -132,6 +133,7 @@ var optionTable = [...]spec.OptionInfo{
 	optHintInterval: {
 		Name: "hint-interval", Label: "Hint interval", Unit: "ms", Default: 1000 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A node sends its hints at this interval to the replicas that it considers up. Cassandra's interval is 10 seconds.",
+		Needs:       "hinted-handoff",
 	},
 }
 

@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"parley/consensus/catalog"
@@ -60,6 +61,7 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 
 	address.ResolveTimesOfDay(&rec.Script.Setup)
 	linked.At, linked.HasAt, linked.View = address.At, address.HasAt, address.View
+	linked.Warning = address.Warning(len(rec.Script.Markers))
 	linked.Until = cmp.Or(address.Until, linked.Until)
 	if markers := rec.Script.Markers; address.Marker > 0 && address.Marker <= len(markers) {
 		linked.At, linked.HasAt = markers[address.Marker-1].At, true
@@ -135,7 +137,7 @@ func checkScript(f frame.CheckScript) (checked frame.ScriptChecked) {
 // warningsMax is the largest number of warnings about one script.
 const warningsMax = 20
 
-// warnOfSkipped returns a phrase for each of the first lines of a script that have no effect: options that are overridden,
+// warnOfSkipped returns a phrase for each of the first lines of a script that have no effect: options that are overridden or idle,
 // and actions that cannot happen. text is its source.
 func warnOfSkipped(script *scenario.Script, text string) (warnings []string, err error) {
 	config, err := catalog.Config(script.Setup)
@@ -144,7 +146,7 @@ func warnOfSkipped(script *scenario.Script, text string) (warnings []string, err
 	}
 
 	skipped, err := rerun.FindSkipped(script, config, scenario.ActionLines(text, catalog.Known()), VerifyEventsMax)
-	lines := append(scenario.OverriddenLines(text, catalog.Known()), skipped...)
+	lines := slices.Concat(scenario.OverriddenLines(text, catalog.Known()), scenario.IdleOptions(text, catalog.Known(), script.Setup.Options), skipped)
 	for _, s := range lines[:min(len(lines), warningsMax)] {
 		warnings = append(warnings, s.Phrase())
 	}

@@ -53,6 +53,12 @@ func newNotices(p *page.Page) (list []Notice) {
 		})
 	}
 
+	if o := p.Share.Origin(); o != nil && o.LinkInfo.Warning != "" && !p.Share.IsRunChanged() && !p.Traits().IsFigure {
+		list = append(list, Notice{
+			Kind: "wrong", AriaRole: "alert", Text: texts.Sentence(o.LinkInfo.Warning), CanClose: true, Close: func() { o.LinkInfo.Warning = "" },
+		})
+	}
+
 	// On a phone, the overview takes the place of the title and the buttons below the cluster.
 	if p.Narrow && p.Timeline.ShowsWholeRun() && p.Share.Title != "" {
 		list = append(list, Notice{Kind: "title", AriaRole: "note", Text: texts.Say(p.Share.Title)})

@@ -67,3 +67,20 @@ func TestADamagedLinkPlaysNoOtherRun(t *testing.T) {
 	pagetest.Expect(t, "playing", p.Player.IsPlaying(), false)
 	pagetest.Contains(t, "the notice", p.Notices(), "not the linked run")
 }
+
+func TestALinkSaysThatItsMomentIsIgnored(t *testing.T) {
+	for parameters, want := range map[string]string{
+		"t=90": "t=90", "t=3:20": "t=3:20", "t=2h": "t=2h", "t=m99": "no such marker", "t=10ms&until=soon": "until=soon",
+		"t=10ms": "", "t=m1&until=m2": "", "t=90&t=10ms": "", "t=": "",
+	} {
+		p, notices := pagetest.LoadAt(t, "s=raft-first-election&"+parameters, pagetest.Storage{}), ""
+		for _, n := range p.Screen().Notices {
+			notices += n.Text
+			n.Close()
+		}
+		pagetest.Expect(t, "notices after closing them", len(p.Screen().Notices), 0)
+		if !strings.Contains(notices, want) || strings.Contains(notices, "is ignored") != (want != "") {
+			t.Errorf("%s: the notices are %q, want %q", parameters, notices, want)
+		}
+	}
+}
