@@ -7,6 +7,7 @@
 //	scenario.go  Setup, Action, and the bounds of both
 //	parameter.go the parameters of the simulation, such as latency, that a user can change
 //	option.go    the values of an algorithm's options as text
+//	idle.go      options that other options keep from having any effect
 //	realnames.go hints for the names of real systems' settings and presets
 //	retries.go   when and where a client sends a command again
 //	text.go      scripts and their parser; docs/scripts.md describes them
