@@ -10,4 +10,5 @@
 //	byzantine.go  lies and evidence
 //	settings.go   options and parameters
 //	format.go     durations, sizes and numbers; clock.go: a run's timestamps
+//	units.go      no-break spaces between numbers and their units
 package wording
