@@ -118,8 +118,12 @@ func silences(script string, end consensus.Time) (ofAll, ofWrites silence) {
 	first := s.Actions[0].At
 
 	latency := s.Setup.Parameters[scenario.Latency]
+	var pause consensus.Duration // after each block
+	if s.Setup.Engine == "tendermint" {
+		pause = consensus.Duration(s.Setup.OptionValue(w.Protocol(), "timeout-commit"))
+	}
 	note := func(sum *silence, from, to consensus.Time, least consensus.Duration) {
-		if from >= 0 && to-from >= max(least, 500*consensus.Millisecond) {
+		if from >= 0 && to-from >= max(least, 500*consensus.Millisecond)+2*pause {
 			*sum = silence{sum.total + to - from, max(sum.longest, to-from), from}
 		}
 	}
