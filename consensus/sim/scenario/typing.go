@@ -4,6 +4,7 @@ package scenario
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -96,12 +97,15 @@ func CommaInNumber(text string) int {
 }
 
 // unitWords are the ways in which people write units of time, in the singular.
-const unitWords = "day hour hr minute min second sec millisecond milli msec microsecond usec nanosecond nsec 小时 分钟 分 秒 毫秒"
+var unitWords = []string{
+	"day", "hour", "hr", "minute", "min", "second", "sec", "millisecond", "milli", "msec", "microsecond", "usec", "nanosecond", "nsec",
+	"小时", "分钟", "分", "秒", "毫秒",
+}
 
 // isMisspelledUnit reports whether a word is meant as a unit of time, but is not one that scripts have.
 func isMisspelledUnit(word string) bool {
 	lower := strings.ToLower(word)
-	return unitLength(word) == 0 && (unitLength(lower) != 0 || strings.Contains(" "+unitWords+" ", " "+strings.TrimSuffix(lower, "s")+" "))
+	return unitLength(word) == 0 && (unitLength(lower) != 0 || slices.Contains(unitWords, strings.TrimSuffix(lower, "s")))
 }
 
 // checkClockSuffix returns an error if what follows a time of day is AM, PM or a time zone.
