@@ -99,7 +99,7 @@ func TestStories(t *testing.T) {
 	}{
 		{"failover", preferN5 + "at 1s crash n4", "N5 a", "N6 keeps its data", "last copy"},
 		{"empty restart", "at 1s crash n4; at 1s restart n4", "N4", "erases 1", "suspects"},
-		{"a crash loop spares the replicas", preferN5 + "at 500ms kill n4; at 520ms restart n4; at 720ms kill n4", "N5 a", "full resync by about", "last copy"},
+		{"a crash loop spares the replicas", preferN5 + "at 500ms kill n4; at 520ms restart n4; at 720ms kill n4", "N5 a", "full resync, in case", "last copy"},
 		{"a waiting replica gets no writes", n5WaitsForB + "at 1300ms kill n4", "N5 a", "N6 replaces", "chooses N6"},
 		{"a waiting replica does not count", "option min-replicas-to-write 2; " + n5WaitsForB + "at 1300ms kill n5", "N4 a", "NOREPLICAS", "last copy"},
 		{"a stop waits for a full resync", n5WaitsForB + "at 1300ms stop n4", "N5 a b", "pauses writes", "erases"},

@@ -41,7 +41,7 @@ var optionTable = [optCount]spec.OptionInfo{
 		Description: "A proposer puts at most this many commands into a block.",
 	},
 	optCommitTimeout: {
-		Name: "timeout-commit", Label: "Pause after a block", Unit: "ms", Max: 3_600_000 * ms,
+		Name: "timeout-commit", Label: "Pause after a block", Unit: "ms", ImpliedUnit: "ms", Max: 3_600_000 * ms,
 		Description: "After each block, a node waits this long before it begins the next height, unless another node has begun it.",
 	},
 }
