@@ -202,3 +202,7 @@ func replayLogs(t *testing.T, journal string) (lost, missing int, hasOneLeader b
 	}
 	return lost, missing, len(leaders) == 1
 }
+
+func TestAQuickLossHasExactTimes(t *testing.T) {
+	parley("", "run", "-format", "story", "kafka-acks-one").mustMatch(t, statusViolated, `It was confirmed at \d+.ms, and undone at \d+.ms\.`)
+}

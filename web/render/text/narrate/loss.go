@@ -1,9 +1,11 @@
 package narrate
 
 import (
+	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/consensus/spec"
 	"parley/web/render/model/view"
+	"parley/web/render/text/wording"
 )
 
 // DescribeLoss returns the sentences with which the story and the picture begin if confirmed writes are absent at the
@@ -14,12 +16,18 @@ func DescribeLoss(run *view.Run, at view.Cursor) string {
 		return ""
 	}
 
-	first, last := run.Setup.FormatMoment(undone.First), run.Setup.FormatMoment(undone.Last)
+	// In a short run, rounded times would have a write confirmed and undone at once.
+	moment := run.Setup.FormatMoment
+	if moment(undone.First) == moment(undone.Since) {
+		moment = func(t consensus.Time) string { return wording.BriefTime(run, t-t%consensus.Millisecond) }
+	}
+
+	first, last := moment(undone.First), moment(undone.Last)
 	key := "loss.times"
 	if first == last {
 		key = "loss.time"
 	}
-	times := run.Lang.Count(key, undone.Count(), "first", first, "last", last, "since", run.Setup.FormatMoment(undone.Since))
+	times := run.Lang.Count(key, undone.Count(), "first", first, "last", last, "since", moment(undone.Since))
 	text := run.Lang.Join(countLoss(run, undone.AbsentCounts)+run.Lang.Get("list.stop"), times)
 
 	switch {
