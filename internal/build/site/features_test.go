@@ -44,12 +44,12 @@ var harmlessFeatures = []string{
 // reviewedFeatures gives the number of uses of the other newer features. Each use has a guard or a fallback, or little is
 // lost without it. Make sure of that before you raise a number.
 var reviewedFeatures = map[string]int{
-	"color-mix()":      14, // a fallback where the color carries text or a meaning; elsewhere a tint is lost
+	"color-mix()":      13, // a fallback where the color carries text or a meaning; elsewhere a tint is lost
 	"round()":          2,  // a plain value comes first
 	"@media scripting": 4,  // only "none" is asked for, so an old browser counts as having scripts
 
 	// A fade, an arrow, a check mark or some alignment is lost, or two answers can be open at once.
-	"@starting-style": 1, "animation-timeline:": 2, "animation-timeline: scroll": 2, "scroll()": 2, "alternative text": 4,
+	"@starting-style": 1, "alternative text": 3,
 	"align-content: safe": 2, "overflow-clip-margin:": 1, "details[name]": 1,
 
 	// The script checks for these, or only assigns to them.
