@@ -19,6 +19,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/internal/tier"
+	"parley/web/texts"
 )
 
 // hearFigures records the messages of a page's figures in window.heard, by the id of the figure.
@@ -39,7 +40,7 @@ func captioned(t *testing.T, figure, name string, marker int) string {
 	if !ok {
 		t.Fatalf("there is no scenario %s", name)
 	}
-	return inFigure(figure, `root.querySelector("#caption").textContent.startsWith(`+quote(script.Markers[marker-1].Caption)+`)`)
+	return inFigure(figure, `root.querySelector("#caption").textContent.startsWith(`+quote(texts.Plain(script.Markers[marker-1].Caption))+`)`)
 }
 
 // inFigure returns an expression that evaluates another one inside a figure of the same site. There, root is the

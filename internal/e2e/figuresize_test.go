@@ -18,6 +18,7 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/internal/tier"
 	"parley/server/picture/poster"
+	"parley/web/texts"
 )
 
 // surfaces are where the parts of a figure are shown.
@@ -46,7 +47,7 @@ func TestExtendedFiguresAreComplete(t *testing.T) {
 		for range longest {
 			p.Press(kb.PageDown)
 		}
-		p.Wait(`document.getElementById("caption").textContent === ` + quote(script.Markers[longest].Caption))
+		p.Wait(`document.getElementById("caption").textContent === ` + quote(texts.Plain(script.Markers[longest].Caption)))
 		for _, width := range []int{280, 320, 480, 559, 560, 640, 900} {
 			p.Size(width, poster.FigureHeight(&script, view, false, width))
 			p.Wait(`innerWidth === ` + fmt.Sprint(width))
