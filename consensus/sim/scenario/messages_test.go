@@ -16,7 +16,7 @@ func TestAnErrorNamesItsCause(t *testing.T) {
 		},
 		`"minutes" is not a unit`: {
 			"for 2 minutes", "for 2minutes", "for 1 h 30 minutes", "at 2 minutes crash a", "at 1s pause a 2 minutes",
-			"patience 2 minutes", "option heartbeat 1 minutes", "at 1s every 2 minutes until 9m crash a",
+			"at 0 minutes crash a", "patience 2 minutes", "option heartbeat 1 minutes", "at 1s every 2 minutes until 9m crash a",
 		},
 		`"Sec" is not a unit`: {"for 1.5 Sec"},
 		"24-hour clock": {

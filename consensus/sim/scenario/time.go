@@ -115,7 +115,7 @@ func (s *scanner) nextValue() string {
 	ahead, longer := *s, value
 	for range wordsMax - 1 {
 		word := ahead.next()
-		if longer != "0" && isMisspelledUnit(word) { // It becomes part of the value, so that the error names it.
+		if isMisspelledUnit(word) { // It becomes part of the value, so that the error names it.
 			*s = ahead
 			return longer + " " + word
 		}
